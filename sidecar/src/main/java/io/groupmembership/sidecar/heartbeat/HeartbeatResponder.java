@@ -31,6 +31,8 @@ public final class HeartbeatResponder implements Closeable {
     private final Selector selector;
     private final Datagram in = new Datagram();
     private final Datagram out = new Datagram();
+    private final Datagram earlyPing = new Datagram();
+    private @Nullable SocketAddress earlySender;
     private DatagramChannel channel;
     private @Nullable SocketAddress monitor;
     private @Nullable TcpPort tcp;
@@ -59,6 +61,7 @@ public final class HeartbeatResponder implements Closeable {
             close();
             throw e;
         }
+        answers.onAdoption(selector::wakeup);
         Thread.ofPlatform().name("heartbeat").daemon().stackSize(256 * 1024).start(this::run);
     }
 
@@ -106,6 +109,7 @@ public final class HeartbeatResponder implements Closeable {
             try {
                 selector.select(this::ready, waitMillis());
                 receiveSome();
+                answerEarlyPing();
                 repeat();
                 if (tcp != null) {
                     tcp.lookAround();
@@ -153,11 +157,31 @@ public final class HeartbeatResponder implements Closeable {
             if (from == null) {
                 return;
             }
-            if (answers.receive(in, out, DatagramPath.UDP) == Fate.ANSWERED) {
-                channel.send(out.toSend(), from);
-                if (in.type() == DatagramType.PING) {
-                    monitor = from;
-                }
+            if (answers.isEarly(in)) {
+                earlyPing.toReceive().put(in.toSend());
+                earlySender = from;
+            }
+            answer(in, from);
+        }
+    }
+
+    /**
+     * The first ping usually overtakes the answer to the join, which has its key. If it were lost, the member would get
+     * its lease a fifth of an interval later. It passes all checks now, like a datagram that the network has delayed.
+     */
+    private void answerEarlyPing() throws IOException {
+        SocketAddress from = earlySender;
+        if (from != null && !answers.isEarly(earlyPing)) {
+            earlySender = null;
+            answer(earlyPing, from);
+        }
+    }
+
+    private void answer(Datagram received, SocketAddress from) throws IOException {
+        if (answers.receive(received, out, DatagramPath.UDP) == Fate.ANSWERED) {
+            channel.send(out.toSend(), from);
+            if (received.type() == DatagramType.PING) {
+                monitor = from;
             }
         }
     }

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
+import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
@@ -38,6 +39,7 @@ public final class MemberAnswers implements Heartbeats {
     private final HeartbeatKeys keys = new HeartbeatKeys();
     private final Datagram lastAck = new Datagram();
     private DatagramPath lastAckPath = DatagramPath.UDP;
+    private Runnable adopted = () -> {};
     private boolean keyAsked;
     private long keyAskedNanos;
 
@@ -56,7 +58,21 @@ public final class MemberAnswers implements Heartbeats {
         }
         if (incarnation == heartbeat.incarnation()) {
             key.ifPresent(keys::add);
+            adopted.run();
         }
+    }
+
+    /** @param listener must not block */
+    synchronized void onAdoption(Runnable listener) {
+        adopted = listener;
+    }
+
+    /** Whether this is a ping for an incarnation that the answer to a join may still bring. */
+    synchronized boolean isEarly(Datagram received) {
+        return received.isWellFormed()
+                && received.type() == DatagramType.PING
+                && received.memberHash() == memberHash
+                && received.incarnation() > heartbeat.incarnation();
     }
 
     @Override

@@ -94,6 +94,38 @@ class HeartbeatResponderTest {
     }
 
     @Test
+    void aPingThatOvertakesTheAnswerToTheJoinIsAnsweredAfterIt() throws IOException {
+        monitor.ping(17);
+        await().until(() -> count(Fate.STRANGE) == 1);
+        clock.advance(Duration.ofSeconds(1));
+
+        join(17);
+
+        Datagram ack = monitor.receive();
+        assertThat(ack.answeredSequence()).isEqualTo(monitor.sequence());
+        assertThat(ack.memberSentNanos()).isEqualTo(clock.nanos());
+        assertThat(board.now().state()).isEqualTo(MemberState.JOINING);
+        monitor.confirm(ack, 12_000);
+        await().until(() -> board.now().state() == MemberState.MEMBER);
+        assertThat(count(Fate.STALE)).as("it is handled only once").isZero();
+    }
+
+    @Test
+    void anEarlyPingWithoutASealIsNeverAnswered() throws IOException {
+        Datagram ping = new Datagram();
+        ping.bePing(1, HASH, 17, FakeMonitor.EPOCH, 1, 9, 0);
+        byte[] unsealed = new byte[Datagram.BYTES];
+        ping.toSend().get(unsealed);
+        monitor.send(unsealed);
+        await().until(() -> count(Fate.STRANGE) == 1);
+
+        join(17);
+
+        await().until(() -> count(Fate.FORGED) == 1);
+        assertThat(count(Fate.ANSWERED)).isZero();
+    }
+
+    @Test
     void anAckThatIsNotConfirmedIsSentAgainUntilOneIs() throws IOException {
         join(17);
         monitor.ping(17, 1_000);
@@ -288,8 +320,9 @@ class HeartbeatResponderTest {
         monitor.ping(0);
         monitor.ping(17);
         await().until(() -> count(Fate.STRANGE) == 2);
+        assertThat(count(Fate.ANSWERED)).isZero();
         join(17);
-        ackOf(17);
+        assertThat(monitor.receive().incarnation()).isEqualTo(17);
         answers.end();
         monitor.ping(17);
         await().until(() -> count(Fate.STRANGE) == 3);
