@@ -8,10 +8,11 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.HttpURLConnection;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Instant;
@@ -26,23 +27,37 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * A simulated API server for the operator's training run. It accepts every request unchecked, stores objects, lists and
- * watches them, and treats every patch as a merge. It also creates the pods of StatefulSets, at 127.77.0.1 and up, and
- * reports them as ready if the nodes there are. No test uses it: the tests run on a real Kubernetes.
+ * A simulated API server for the training run. It accepts every request and token unchecked, stores objects, lists and
+ * watches them, and treats every patch as a merge. It also does some of a kubelet's work: it creates the pods of
+ * StatefulSets, at NETWORK.1 and up, and writes each Secret to a directory of its name. Once a pod's node is ready, it
+ * reports that, and creates the file POD.ready. No test uses it: the tests run on a real Kubernetes.
  *
  * <p>Run from source, with the operator's libraries on the class path: {@code FakeKubernetes.java PORT KEYSTORE
- * PASSWORD}.
+ * PASSWORD NETWORK}.
  */
 public final class FakeKubernetes {
     private record Watcher(String collection, OutputStream out) {}
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** The status of each kind of review. */
+    private static final Map<String, String> REVIEWS = Map.of(
+            "selfsubjectrulesreviews", """
+                    {"incomplete":false,"resourceRules":[{"apiGroups":["*"],"resources":["*"],"verbs":["*"]}]}""",
+            "subjectaccessreviews", """
+                    {"allowed":true}""",
+            "tokenreviews", """
+                    {"authenticated":true,"audiences":["groupmembership.io"],"user":{"username":"system:serviceaccount:default:default",
+                    "extra":{"authentication.kubernetes.io/pod-name":["agent"],"authentication.kubernetes.io/pod-uid":["uid"]}}}""");
+
     private final Map<String, ObjectNode> objects = new TreeMap<>();
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final String network;
     private long version = 1;
 
-    private FakeKubernetes() {}
+    private FakeKubernetes(String network) {
+        this.network = network;
+    }
 
     public static void main(String[] arguments) throws Exception {
         char[] password = arguments[2].toCharArray();
@@ -54,11 +69,11 @@ public final class FakeKubernetes {
         HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0])), 64);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        FakeKubernetes kubernetes = new FakeKubernetes();
+        FakeKubernetes kubernetes = new FakeKubernetes(arguments[3]);
         server.createContext("/", kubernetes::serve);
         server.start();
         while (true) {
-            Thread.sleep(500);
+            Thread.sleep(1000);
             kubernetes.runPods();
         }
     }
@@ -84,13 +99,9 @@ public final class FakeKubernetes {
         boolean isStatus = path.endsWith("/status");
         String name = isStatus ? path.substring(0, path.length() - "/status".length()) : path;
         JsonNode sent = body.length == 0 ? JSON.createObjectNode() : new YAMLMapper().readTree(body);
-        if (path.endsWith("/selfsubjectrulesreviews")) {
-            ObjectNode review = JSON.createObjectNode().put("apiVersion", "authorization.k8s.io/v1").put("kind", "SelfSubjectRulesReview");
-            ObjectNode rule = review.putObject("status").put("incomplete", false).putArray("resourceRules").addObject();
-            for (String all : List.of("apiGroups", "resources", "verbs")) {
-                rule.putArray(all).add("*");
-            }
-            answer(http, 201, review);
+        String verdict = REVIEWS.get(path.substring(path.lastIndexOf('/') + 1));
+        if (verdict != null) {
+            answer(http, 201, ((ObjectNode) sent).set("status", JSON.readTree(verdict)));
             return;
         }
         synchronized (this) {
@@ -157,7 +168,7 @@ public final class FakeKubernetes {
         ObjectNode metadata = after.withObject("/metadata");
         metadata.put("resourceVersion", Long.toString(++version)).put("generation", 1);
         if (before == null) {
-            metadata.put("uid", UUID.randomUUID().toString()).put("creationTimestamp", Instant.now().toString());
+            metadata.put("uid", metadata.path("uid").asText(UUID.randomUUID().toString())).put("creationTimestamp", Instant.now().toString());
             if (!metadata.has("name")) {
                 metadata.put("name", key.substring(key.lastIndexOf('/') + 1));
             }
@@ -165,6 +176,9 @@ public final class FakeKubernetes {
         if (after.remove("stringData") instanceof ObjectNode plain) {
             plain.properties().forEach(field -> after.withObject("/data").put(
                     field.getKey(), Base64.getEncoder().encodeToString(field.getValue().asText().getBytes(StandardCharsets.UTF_8))));
+        }
+        if (key.contains("/secrets/")) {
+            mount(after);
         }
         if (key.contains("/statefulsets/")) {
             after.withObject("/status").put("updateRevision", "r").put("currentRevision", "r").put("observedGeneration", 1);
@@ -205,8 +219,8 @@ public final class FakeKubernetes {
 
     private void runPod(String namespace, ObjectNode set, int ordinal) {
         String name = set.at("/metadata/name").asText() + "-" + ordinal;
-        String address = "127.77.0." + (ordinal + 1);
-        String ready = isReady(address) ? "True" : "False";
+        String address = network + "." + (ordinal + 1);
+        String ready = isReady(name, address) ? "True" : "False";
         String key = "/api/v1/namespaces/" + namespace + "/pods/" + name;
         synchronized (this) {
             ObjectNode known = objects.get(key);
@@ -229,14 +243,25 @@ public final class FakeKubernetes {
         }
     }
 
-    private static boolean isReady(String address) {
+    private static boolean isReady(String pod, String address) {
+        Path mark = Path.of(pod + ".ready");
         try {
-            HttpURLConnection http = (HttpURLConnection) URI.create("http://" + address + ":7700/q/health/ready").toURL().openConnection();
-            http.setConnectTimeout(300);
-            http.setReadTimeout(1000);
-            return http.getResponseCode() == 200;
+            // curl writes the file only after a success
+            return Files.exists(mark) || new ProcessBuilder("curl", "-fsk", "--noproxy", "*", "--max-time", "5", "-o", mark.toString(),
+                    "https://" + address + ":7700/q/health/ready").start().waitFor() == 0;
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void mount(ObjectNode secret) {
+        try {
+            Path directory = Files.createDirectories(Path.of(secret.at("/metadata/name").asText()));
+            for (Map.Entry<String, JsonNode> file : secret.path("data").properties()) {
+                Files.write(directory.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue().asText()));
+            }
         } catch (IOException e) {
-            return false;
+            throw new UncheckedIOException(e);
         }
     }
 
