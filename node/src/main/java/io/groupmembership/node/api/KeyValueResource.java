@@ -65,7 +65,7 @@ public class KeyValueResource {
         String storeKey = ResourceNames.storeKey(namespace, key);
         KvCondition condition =
                 EntityTags.condition(Optional.empty(), RequestHeaders.single(http.request(), IF_NONE_MATCH));
-        return reads.read(http, state -> state.kv(storeKey))
+        return reads.lookUp(http, state -> state.kv(storeKey))
                 .thenApply(found -> answer(
                         found.orElseThrow(() -> Problems.notFound("key-not-found", "the key does not exist")),
                         condition));

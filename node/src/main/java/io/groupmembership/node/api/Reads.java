@@ -35,6 +35,20 @@ public class Reads {
                 : replica.barrier().thenApplyAsync(reached -> replica.read(reader), readers);
     }
 
+    /**
+     * Like {@link #read}, for a single item, which takes less time than handing over to another thread. Dependent
+     * futures may run on a thread of Ratis, and must be as quick.
+     */
+    <T> CompletableFuture<T> lookUp(RoutingContext http, Function<MembershipState, T> reader) {
+        return isStale(http) ? lookUpHere(reader) : replica.barrier().thenCompose(_ -> lookUpHere(reader));
+    }
+
+    private <T> CompletableFuture<T> lookUpHere(Function<MembershipState, T> reader) {
+        return replica.readAtOnce(reader)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> readHere(reader));
+    }
+
     /** Reads this node's state, with or without a majority. */
     public <T> CompletableFuture<T> readHere(Function<MembershipState, T> reader) {
         return CompletableFuture.supplyAsync(() -> replica.read(reader), readers);

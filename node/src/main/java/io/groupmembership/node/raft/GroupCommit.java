@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * reads that wait when it is sent (Ongaro's dissertation, sections 6.4 and 10.2.2).
  *
  * <p>An idle node sends a request at once. While a batch is in progress the next one fills up, so batches grow with the
- * load: a log entry costs each node dozens of thread switches, whatever its size. The limits are {@code queueCapacity}
+ * load: a log entry costs each node dozens of thread switches, whatever its size. It then waits briefly for the callers that were just answered ({@link Gathering}).
+ *
+ * <p>The limits are {@code queueCapacity}
  * requests, as many waiting reads, and one batch in progress of at most {@value #MAX_REQUESTS} requests or
  * {@value #MAX_BYTES} bytes; requests beyond them are refused at once. Every caller gets an answer within the request
  * timeout; requests that are still queued then are never sent.
@@ -49,6 +51,7 @@ final class GroupCommit implements AutoCloseable {
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private final ArrayDeque<Reader> readers = new ArrayDeque<>();
     private @Nullable UnderWay underWay;
+    private Gathering gathering = Gathering.NONE;
     private long lastSequence;
     private long lastSweepNanos = System.nanoTime();
     private long batches;
@@ -66,7 +69,8 @@ final class GroupCommit implements AutoCloseable {
 
     private record Reader(CompletableFuture<Void> done, long deadlineNanos) {}
 
-    private record UnderWay(List<Waiting> requests, List<Reader> readers, long deadlineNanos) {}
+    /** @param full whether requests were left in the queue */
+    private record UnderWay(List<Waiting> requests, List<Reader> readers, long deadlineNanos, boolean full) {}
 
     /**
      * @param origin a random number, new at each start
@@ -123,9 +127,9 @@ final class GroupCommit implements AutoCloseable {
         return reader.done;
     }
 
-    /** Wakes the thread, unless a batch is in progress: its answer will wake it. */
+    /** Wakes the thread, unless the answer to a batch or the end of the gathering will wake it. */
     private void wakeWhenIdle() {
-        if (underWay == null) {
+        if (underWay == null && (queue.size() == 1 || gatheringNanos() == 0)) {
             changed.signal();
         }
     }
@@ -157,11 +161,11 @@ final class GroupCommit implements AutoCloseable {
             try {
                 sweepWhenDue(expired);
                 while (!closed && !hasWork() && expired.isEmpty()) {
-                    if (underWay == null) {
+                    if (underWay == null && queue.isEmpty()) {
                         // nobody waits
                         changed.await();
                     } else {
-                        var _ = changed.awaitNanos(SWEEP_NANOS);
+                        var _ = changed.awaitNanos(underWay == null ? gatheringNanos() : SWEEP_NANOS);
                     }
                     sweepWhenDue(expired);
                 }
@@ -188,7 +192,12 @@ final class GroupCommit implements AutoCloseable {
     }
 
     private boolean hasWork() {
-        return underWay == null && !(queue.isEmpty() && readers.isEmpty());
+        return underWay == null && !(queue.isEmpty() && readers.isEmpty()) && gatheringNanos() == 0;
+    }
+
+    /** Reads don't wait: they use the log only if the quicker way has failed. */
+    private long gatheringNanos() {
+        return readers.isEmpty() ? gathering.leftNanos(queue.size(), System.nanoTime()) : 0;
     }
 
     private UnderWay take() {
@@ -208,7 +217,7 @@ final class GroupCommit implements AutoCloseable {
             long last = waitingReaders.getLast().deadlineNanos;
             deadline = taken.isEmpty() || last - deadline > 0 ? last : deadline;
         }
-        return new UnderWay(taken, waitingReaders, deadline);
+        return new UnderWay(taken, waitingReaders, deadline, !queue.isEmpty());
     }
 
     private void send(UnderWay content) {
@@ -227,8 +236,14 @@ final class GroupCommit implements AutoCloseable {
                     try {
                         underWay = null;
                         answered++;
-                        answeredNanos += System.nanoTime() - sentNanos;
-                        changed.signal();
+                        long now = System.nanoTime();
+                        answeredNanos += now - sentNanos;
+                        gathering = content.full
+                                ? Gathering.NONE
+                                : Gathering.after(content.requests.size(), queue.size(), sentNanos, now);
+                        if (!queue.isEmpty() || !readers.isEmpty()) {
+                            changed.signal();
+                        }
                     } finally {
                         lock.unlock();
                     }

@@ -11,6 +11,7 @@ import io.groupmembership.membership.Snapshot;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.storage.RaftVolume;
 import io.groupmembership.node.raft.storage.RaftWrites;
+import io.groupmembership.node.raft.storage.Snapshots;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -68,7 +69,7 @@ final class MembershipStateMachine extends BaseStateMachine {
     private final StateHolder holder;
     private final Events events;
     private final LongSupplier clockMillis;
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final Snapshots storage = new Snapshots();
     private volatile @Nullable RaftWrites writes;
     private long bytesSinceSnapshot;
     private long snapshotFailedAt = Long.MIN_VALUE;
@@ -121,6 +122,7 @@ final class MembershipStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         complete("the received part of a snapshot", RaftWrites::forceReceived);
+        storage.expectOne();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -232,6 +234,7 @@ final class MembershipStateMachine extends BaseStateMachine {
         MD5Hash digest = saveDigest(file);
         // Ratis purges the log after this
         DurableFile.sync(file.toPath().resolveSibling("."));
+        storage.expectOne();
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
         bytesSinceSnapshot = 0;
         snapshotFailedAt = Long.MIN_VALUE;

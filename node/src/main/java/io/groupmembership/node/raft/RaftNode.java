@@ -206,7 +206,11 @@ public final class RaftNode implements Replica {
         PeerLink link = new PeerLink(division, client, reconnection, message -> hearer.accept(message));
         PeerQuestions questions = new PeerQuestions(groupId, tls);
         ReadRounds reads = new ReadRounds(
-                new DivisionPeers(division, questions), holder::whenApplied, commit::barrier, settings.queueCapacity());
+                new DivisionPeers(division, questions),
+                holder::whenApplied,
+                commit::barrier,
+                settings.queueCapacity(),
+                ReadRounds::afterThisPass);
         running = new Running(server, division, sender, commit, link, questions, reads);
         catchUp(commit);
         var _ = scheduler.scheduleWithFixedDelay(this::note, PROVEN_MILLIS, PROVEN_MILLIS, TimeUnit.MILLISECONDS);
@@ -406,6 +410,11 @@ public final class RaftNode implements Replica {
     @Override
     public <T> T read(Function<MembershipState, T> reader) {
         return holder.read(reader);
+    }
+
+    @Override
+    public <T> Optional<T> readAtOnce(Function<MembershipState, T> reader) {
+        return holder.readAtOnce(reader);
     }
 
     @Override

@@ -2,10 +2,13 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.LogPosition;
 import io.groupmembership.membership.ReadQuorum;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -29,6 +32,7 @@ final class ReadRounds {
     private final LongFunction<CompletableFuture<Void>> whenApplied;
     private final Supplier<CompletableFuture<Void>> log;
     private final int capacity;
+    private final Executor afterOtherReads;
     private @Nullable Round next;
     private int underWay;
     private volatile long pausedUntilNanos = System.nanoTime();
@@ -50,12 +54,15 @@ final class ReadRounds {
      * @param whenApplied completes when this node has applied the entry with an index
      * @param log the fallback: a barrier that waits for a log entry
      * @param capacity how many reads may wait for a round
+     * @param afterOtherReads begins rounds, so that reads that arrive together can share one
      */
     ReadRounds(
             Peers peers,
             LongFunction<CompletableFuture<Void>> whenApplied,
             Supplier<CompletableFuture<Void>> log,
-            int capacity) {
+            int capacity,
+            Executor afterOtherReads) {
+        this.afterOtherReads = afterOtherReads;
         this.peers = peers;
         this.whenApplied = whenApplied;
         this.log = log;
@@ -77,34 +84,51 @@ final class ReadRounds {
                 return CompletableFuture.failedFuture(
                         new OverloadedException(capacity + " reads are already waiting; try again later"));
             }
-            joined.readers++;
-            if (underWay == UNDER_WAY) {
+            if (joined.readers++ > 0) {
                 return joined.done;
+            }
+        }
+        afterOtherReads.execute(() -> {
+            joined.due = true;
+            beginNext();
+        });
+        return joined.done;
+    }
+
+    private void beginNext() {
+        Round waiting;
+        synchronized (this) {
+            waiting = next;
+            if (waiting == null || !waiting.due || underWay == UNDER_WAY) {
+                return;
             }
             underWay++;
             next = null;
         }
-        joined.begin();
-        return joined.done;
+        waiting.begin();
     }
 
     private void ended() {
-        Round waiting;
         synchronized (this) {
-            waiting = next;
-            next = null;
-            if (waiting == null) {
-                underWay--;
-            }
+            underWay--;
         }
-        if (waiting != null) {
-            waiting.begin();
+        beginNext();
+    }
+
+    /** On an event loop, runs a task after the requests that have already arrived there; elsewhere at once. */
+    static void afterThisPass(Runnable task) {
+        EventExecutor loop = ThreadExecutorMap.currentExecutor();
+        if (loop == null || loop.isShuttingDown()) {
+            task.run();
+        } else {
+            loop.execute(task);
         }
     }
 
     private final class Round {
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private int readers;
+        private volatile boolean due;
 
         private void begin() {
             CompletableFuture<Long> index = ask();

@@ -3,6 +3,7 @@ package io.groupmembership.node.raft;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -28,6 +29,9 @@ public interface Replica {
      * state returns are immutable and may be kept.
      */
     <T> T read(Function<MembershipState, T> reader);
+
+    /** Like {@link #read}, but never waits: empty if an entry is being applied. */
+    <T> Optional<T> readAtOnce(Function<MembershipState, T> reader);
 
     /** Registers a listener before the node starts. */
     void addListener(StateListener listener);

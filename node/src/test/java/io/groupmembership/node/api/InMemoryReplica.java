@@ -206,6 +206,11 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
+    public <T> Optional<T> readAtOnce(Function<MembershipState, T> reader) {
+        return lock.isWriteLocked() ? Optional.empty() : Optional.of(read(reader));
+    }
+
+    @Override
     public void addListener(StateListener listener) {
         listeners.add(listener);
     }

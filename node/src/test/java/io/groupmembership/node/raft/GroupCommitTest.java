@@ -115,6 +115,22 @@ class GroupCommitTest {
     }
 
     @Test
+    void aRequestIsSentEvenIfTheOtherCallersDoNotComeBack() throws Exception {
+        var _ = commit.submit(put(0));
+        leader.awaitBatch(0);
+        for (int i = 1; i <= 5; i++) {
+            var _ = commit.submit(put(i));
+        }
+        leader.answer(0);
+        assertThat(leader.awaitBatch(1).requests()).hasSize(5);
+        leader.answer(1);
+
+        var _ = commit.submit(put(6));
+
+        assertThat(leader.awaitBatch(2).requests()).hasSize(1);
+    }
+
+    @Test
     void oneBarrierServesEveryReaderThatWaits() throws Exception {
         CompletableFuture<Void> first = commit.barrier();
         leader.awaitBatch(0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.LogPosition;
+import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,8 @@ class ReadRoundsTest {
                 entries.add(new CompletableFuture<>());
                 return entries.getLast();
             },
-            CAPACITY);
+            CAPACITY,
+            ReadRounds::afterThisPass);
 
     private final class Peers implements ReadRounds.Peers {
         @Override
@@ -71,6 +73,27 @@ class ReadRoundsTest {
         assertThat(read).isCompleted();
         assertThat(awaited).containsExactly(17L);
         assertThat(entries).isEmpty();
+    }
+
+    @Test
+    void readsThatAnEventLoopHandlesInOnePassShareAQuestionThatIsAskedAfterThem() throws Exception {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try {
+            List<CompletableFuture<Void>> together = loop.submit(() -> {
+                        List<CompletableFuture<Void>> begun =
+                                List.of(reads.barrier(), reads.barrier(), reads.barrier());
+                        assertThat(questions).isEmpty();
+                        return begun;
+                    })
+                    .get(10, TimeUnit.SECONDS);
+            assertThat(loop.submit(questions::size).get(10, TimeUnit.SECONDS)).isEqualTo(1);
+
+            questions.getFirst().complete(committed(17));
+
+            assertThat(together).allMatch(CompletableFuture::isDone);
+        } finally {
+            var _ = loop.shutdownGracefully();
+        }
     }
 
     @Test

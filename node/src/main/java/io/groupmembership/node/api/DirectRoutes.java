@@ -1,0 +1,128 @@
+package io.groupmembership.node.api;
+
+import io.groupmembership.node.access.Operation;
+import io.groupmembership.node.access.Operations;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.ext.RuntimeDelegate;
+import java.util.IdentityHashMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * Calls the resources of the most frequent requests without the REST framework, which takes longer than they do. It
+ * leaves all requests to the framework that need decoding or a choice between media types. Both ways come after
+ * {@link RequestGate}, run the same methods, and give the same answers.
+ */
+@ApplicationScoped
+class DirectRoutes {
+    /** Also before the page and the streams, whose paths would be compared first. */
+    private static final int BEFORE_RESOURCES = 800;
+
+    private static final String MEMBERS = "/v1/namespaces/{namespace}/groups/{group}/members";
+    private static final String KEY = "/v1/namespaces/{namespace}/kv/{key:.+}";
+
+    /** Quarkus labels metrics and traces with this value. Without it, each key would have a series of its own. */
+    private static final String TEMPLATE = "UrlPathTemplate";
+
+    private final IdentityHashMap<Operation, Route> routes = new IdentityHashMap<>();
+    private final AccessGuard guard;
+
+    private interface Call {
+        /** @param path gives the value of a path parameter */
+        CompletionStage<Response> answer(UnaryOperator<String> path, RoutingContext http);
+    }
+
+    private record Route(String template, Call call) {}
+
+    DirectRoutes(AccessGuard guard, MembersResource members, KeyValueResource values) {
+        this.guard = guard;
+        add("GET", KEY, (path, http) -> values.get(path.apply("namespace"), path.apply("key"), http));
+        add("PUT", KEY, (path, http) -> values.put(path.apply("namespace"), path.apply("key"), http));
+        add("DELETE", KEY, (path, http) -> values.delete(path.apply("namespace"), path.apply("key"), http));
+        add("POST", MEMBERS, (path, http) -> members.join(path.apply("namespace"), path.apply("group"), http));
+        add(
+                "POST",
+                MEMBERS + ":batch",
+                (path, http) -> members.joinBatch(path.apply("namespace"), path.apply("group"), http));
+        add(
+                "DELETE",
+                MEMBERS + "/{memberId}",
+                (path, http) ->
+                        members.leave(path.apply("namespace"), path.apply("group"), path.apply("memberId"), http));
+    }
+
+    private void add(String method, String template, Call call) {
+        routes.put(Operations.OF_CLIENTS.match(method, template).orElseThrow().operation(), new Route(template, call));
+    }
+
+    void install(@Observes Router router) {
+        // otherwise the first answer looks for it, perhaps on a thread whose class loader does not have it
+        var _ = RuntimeDelegate.getInstance();
+        router.route().order(BEFORE_RESOURCES).handler(this::serve);
+    }
+
+    private void serve(RoutingContext http) {
+        Operations.Match match = isPlain(http.request()) ? match(http).orElse(null) : null;
+        Route route = match == null ? null : routes.get(match.operation());
+        if (match == null || route == null) {
+            http.next();
+            return;
+        }
+        Context context = http.vertx().getOrCreateContext();
+        context.putLocal(TEMPLATE, route.template());
+        // an exception goes to the failure handler of RequestGate
+        route.call()
+                .answer(name -> Objects.requireNonNull(match.parameters().get(name)), http)
+                .whenComplete((answer, failure) -> context.runOnContext(_ -> {
+                    if (failure != null) {
+                        ProblemResponses.send(http, failure);
+                    } else if (!http.response().closed()) {
+                        send(answer, http.response());
+                    }
+                }));
+    }
+
+    /** Unless access is open, only what the guard has authorized can run. */
+    private Optional<Operations.Match> match(RoutingContext http) {
+        return guard.isOpen()
+                ? Operations.OF_CLIENTS.match(
+                        http.request().method().name(), http.request().path())
+                : AccessGrant.of(http).map(AccessGrant::match);
+    }
+
+    private static boolean isPlain(HttpServerRequest request) {
+        String accept = request.getHeader(HttpHeaders.ACCEPT);
+        return request.path().indexOf('%') < 0
+                && !request.method().equals(HttpMethod.HEAD)
+                && (accept == null || accept.equals(MediaType.WILDCARD) || accept.equals(MediaType.APPLICATION_JSON))
+                && (!request.method().equals(HttpMethod.POST)
+                        || MediaType.APPLICATION_JSON.equals(request.getHeader(HttpHeaders.CONTENT_TYPE)));
+    }
+
+    private static void send(Response answer, HttpServerResponse response) {
+        response.setStatusCode(answer.getStatus());
+        answer.getHeaders()
+                .forEach((name, values) ->
+                        values.forEach(value -> response.headers().add(name, value.toString())));
+        switch (answer.getEntity()) {
+            case null -> response.end();
+            case byte[] bytes -> response.end(Buffer.buffer(bytes));
+            case Object json ->
+                response.putHeader("Content-Type", "application/json;charset=UTF-8")
+                        .end(Buffer.buffer(StrictJson.write(json)));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.groupmembership.node.raft.storage;
+
+import java.io.IOException;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis's directory of snapshots, which also remembers that it is empty. Ratis asks for the latest snapshot several
+ * times for each entry and heartbeat, and lists the directory each time until it finds one.
+ */
+public final class Snapshots extends SimpleStateMachineStorage {
+    private volatile boolean empty;
+
+    @Override
+    public void init(RaftStorage storage) throws IOException {
+        super.init(storage);
+        empty = super.getLatestSnapshot() == null;
+    }
+
+    /** Call this before a snapshot is taken or installed. */
+    public void expectOne() {
+        empty = false;
+    }
+
+    @Override
+    public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+        return empty ? null : super.getLatestSnapshot();
+    }
+}

@@ -1,0 +1,43 @@
+package io.groupmembership.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class GatheringTest {
+    private static final long MILLI = 1_000_000;
+
+    @Test
+    void oneOrTwoCallersNeverWait() {
+        assertThat(Gathering.after(1, 0, 0, MILLI).leftNanos(1, MILLI)).isZero();
+        assertThat(Gathering.after(1, 1, 0, MILLI).leftNanos(1, MILLI)).isZero();
+        assertThat(Gathering.NONE.leftNanos(1, -MILLI)).isZero();
+    }
+
+    @Test
+    void theWaitEndsWhenAllCallersAreBack() {
+        Gathering gathering = Gathering.after(5, 3, 0, 4 * MILLI);
+
+        assertThat(gathering.leftNanos(7, 4 * MILLI)).isPositive();
+        assertThat(gathering.leftNanos(8, 4 * MILLI)).isZero();
+    }
+
+    @Test
+    void callersThatStayAwayCostHalfOfTheLastBatchsTime() {
+        Gathering gathering = Gathering.after(5, 3, 0, 4 * MILLI);
+
+        assertThat(gathering.leftNanos(3, 4 * MILLI)).isEqualTo(2 * MILLI);
+        assertThat(gathering.leftNanos(3, 7 * MILLI)).isZero();
+    }
+
+    @Test
+    void aBatchThatWaitedForAnElectionDelaysTheNextByTenMillisecondsAtMost() {
+        assertThat(Gathering.after(5, 3, -2_000 * MILLI, 0).leftNanos(3, 0)).isEqualTo(10 * MILLI);
+    }
+
+    @Test
+    void aFullBatchDoesNotWait() {
+        assertThat(Gathering.after(900, 900, 0, MILLI).leftNanos(GroupCommit.MAX_REQUESTS, MILLI))
+                .isZero();
+    }
+}
