@@ -4,86 +4,122 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 )
 
-const limit = 10 * time.Second
+type etcdCluster struct {
+	servers
+	clients [connections]*clientv3.Client
+}
 
-type etcdStore []*clientv3.Client
-
-// startEtcd starts three nodes, each a process of this program.
-func startEtcd(directory string) (store, func(), error) {
-	var names, clients, peers, founders []string
-	for i := range 3 {
-		name := fmt.Sprintf("node-%d", i+1)
-		names = append(names, name)
-		clients = append(clients, "http://"+freeAddress())
-		peers = append(peers, "http://"+freeAddress())
-		founders = append(founders, name+"="+peers[i])
+// startEtcd starts each node as a process of this program.
+func startEtcd(here *workspace) (*etcdCluster, error) {
+	c := &etcdCluster{servers: servers{here: here}}
+	var names, clients, peers, founders [nodes]string
+	for node := range nodes {
+		names[node] = fmt.Sprintf("etcd-%d", node+1)
+		clients[node], peers[node] = "http://"+address(freePorts(1)), "http://"+address(freePorts(1))
+		founders[node] = names[node] + "=" + peers[node]
 	}
-	var processes []*exec.Cmd
-	stop := func() {
-		for _, process := range processes {
-			_ = process.Process.Kill()
-			_ = process.Wait()
+	for node, name := range names {
+		if err := c.start(node, os.Args[0], "etcd", "--name", name, "--data-dir", filepath.Join(here.directory, name),
+			"--listen-client-urls", clients[node], "--advertise-client-urls", clients[node],
+			"--listen-peer-urls", peers[node], "--initial-advertise-peer-urls", peers[node],
+			"--initial-cluster", strings.Join(founders[:], ","), "--log-level", "error"); err != nil {
+			return nil, err
 		}
 	}
-	for i, name := range names {
-		process := exec.Command(os.Args[0], "etcd", "--name", name, "--data-dir", filepath.Join(directory, name),
-			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
-			"--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
-			"--initial-cluster", strings.Join(founders, ","), "--log-level", "error")
-		if err := process.Start(); err != nil {
-			stop()
-			return nil, nil, err
-		}
-		processes = append(processes, process)
-	}
-	var connections etcdStore
-	for i := range 6 {
-		client, err := clientv3.New(clientv3.Config{Endpoints: []string{clients[i%3]}, DialTimeout: limit})
+	for i := range connections {
+		client, err := clientv3.New(clientv3.Config{Endpoints: []string{clients[i%nodes]}, DialTimeout: limit, Logger: zap.NewNop()})
 		if err != nil {
-			stop()
-			return nil, nil, err
+			return nil, err
 		}
-		connections = append(connections, client)
+		c.clients[i] = client
 	}
-	if err := await(connections); err != nil {
-		stop()
-		return nil, nil, err
-	}
-	return connections, stop, nil
+	return c, await(c)
 }
 
-func (s etcdStore) put(worker int, key string, value []byte) error {
+func (c *etcdCluster) name() string { return "etcd" }
+
+func (c *etcdCluster) put(client int, key string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	_, err := s[worker%len(s)].Put(ctx, key, string(value))
+	_, err := c.clients[client%connections].Put(ctx, key, string(value))
 	return err
 }
 
-func (s etcdStore) get(worker int, key string) error {
+func (c *etcdCluster) get(client int, key string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	_, err := s[worker%len(s)].Get(ctx, key)
+	_, err := c.clients[client%connections].Get(ctx, key)
 	return err
 }
 
-// join grants a lease and puts the member's key under it, as members of etcd do.
-func (s etcdStore) join(worker, count int) error {
+// join takes a lease for a day: leases that expire would keep etcd busy in later turns.
+func (c *etcdCluster) join(client, _ int) error {
+	_, err := c.register(client, "members/"+strconv.Itoa(client), 24*60*60)
+	return err
+}
+
+// register grants a lease and puts the member's key under it, as members of etcd do.
+func (c *etcdCluster) register(client int, key string, seconds int64) (clientv3.LeaseID, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	client := s[worker%len(s)]
-	lease, err := client.Grant(ctx, 60)
+	lease, err := c.clients[client%connections].Grant(ctx, seconds)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	_, err = client.Put(ctx, fmt.Sprintf("members/w%d", worker), strconv.Itoa(count), clientv3.WithLease(lease.ID))
-	return err
+	_, err = c.clients[client%connections].Put(ctx, key, address(1), clientv3.WithLease(lease.ID))
+	return lease.ID, err
+}
+
+func (c *etcdCluster) leads(node int) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	status, err := c.clients[node].Status(ctx, c.clients[node].Endpoints()[0])
+	return err == nil && status.Leader == status.Header.MemberId
+}
+
+// loseMembers registers members, and then stops renewing all their leases at once.
+func (c *etcdCluster) loseMembers(count int) (removal, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	deletions := c.clients[0].Watch(ctx, "dying/", clientv3.WithPrefix(), clientv3.WithFilterPut())
+	living, die := context.WithCancel(ctx)
+	err := inParallel(many, func(client int) error {
+		for member := client; member < count; member += many {
+			lease, err := c.register(client, "dying/"+strconv.Itoa(member), 15)
+			if err == nil {
+				_, err = c.clients[client%connections].KeepAlive(living, lease)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	die()
+	seen := removal{died: time.Now()}
+	if err != nil {
+		return seen, err
+	}
+	for answer := range deletions {
+		byRevision := map[int64]int{}
+		for _, event := range answer.Events {
+			byRevision[event.Kv.ModRevision]++
+		}
+		for _, members := range byRevision {
+			seen.saw(members)
+		}
+		if seen.members == count {
+			return seen, nil
+		}
+	}
+	return seen, fmt.Errorf("the stream ended after %d of %d removals", seen.members, count)
 }

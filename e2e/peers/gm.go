@@ -1,9 +1,11 @@
 package main
 
 import (
+	"bytes"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,100 +14,176 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+	"go.etcd.io/etcd/client/pkg/v3/transport"
 )
 
-// groups is how many groups the joined members are spread over.
-const groups = 16
+const (
+	namespace = "/v1/namespaces/default/"
 
-type gmStore []*fasthttp.HostClient
+	// groups is how many groups the joined members are spread over.
+	groups = 16
+)
 
-// startGm starts three nodes.
-func startGm(gm, directory string) (store, func(), error) {
-	data := filepath.Join(directory, "gm")
-	port := 20000 + 100*rand.IntN(90)
-	up := exec.Command(gm, "up", "--detach", "--data", data, "--base-port", strconv.Itoa(port))
-	up.Stderr = os.Stderr
+type gmCluster struct {
+	here                  *workspace
+	title, launcher, data string
+	up                    *process
+	clients               [nodes]*fasthttp.HostClient
+}
+
+// upFile is what gm up reports about its cluster.
+type upFile struct {
+	Ready bool
+	Nodes map[string]int
+}
+
+func startGm(here *workspace, title, launcher string, secure bool) (*gmCluster, error) {
+	port := freePorts(100)
+	c := &gmCluster{here: here, title: title, launcher: launcher, data: filepath.Join(here.directory, fmt.Sprint("gm-", port))}
+	up := exec.Command(launcher, "up", "--data", c.data, "--base-port", strconv.Itoa(port))
+	if secure {
+		up.Args = append(up.Args, "--tls")
+	}
 	// both of Java's compilers, as on a server
 	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel=4")
-	if err := up.Run(); err != nil {
-		return nil, nil, fmt.Errorf("gm up: %w", err)
+	err := c.runUntilReady(up)
+	var trust *tls.Config
+	if err == nil && secure {
+		trust, err = transport.TLSInfo{
+			TrustedCAFile: filepath.Join(c.data, "tls/ca.crt"),
+			CertFile:      filepath.Join(c.data, "tls/admin/tls.crt"),
+			KeyFile:       filepath.Join(c.data, "tls/admin/tls.key"),
+		}.ClientConfig()
 	}
-	stop := func() { _ = exec.Command(gm, "down", "--data", data).Run() }
-	var nodes gmStore
-	for i := range 3 {
-		nodes = append(nodes, &fasthttp.HostClient{Addr: fmt.Sprintf("127.0.0.1:%d", port+1+i), MaxConns: 4096})
+	if err != nil {
+		return nil, err
 	}
-	if err := await(nodes); err != nil {
-		stop()
-		return nil, nil, err
-	}
-	// nobody answers the heartbeats of the joined members
-	for i := range groups {
-		policy := []byte(`{"intervalMillis":60000,"misses":10}`)
-		if err := nodes.send(0, fasthttp.MethodPut, fmt.Sprintf("groups/bench-%d/policy", i), policy); err != nil {
-			stop()
-			return nil, nil, err
+	for node := range nodes {
+		c.clients[node] = &fasthttp.HostClient{
+			Addr: address(port + 1 + node), IsTLS: secure, TLSConfig: trust, MaxConns: 4096, MaxIdleConnDuration: time.Minute,
 		}
 	}
-	return nodes, stop, nil
+	if err := await(c); err != nil {
+		return nil, err
+	}
+	// nobody answers the heartbeats of the joined members
+	return c, inParallel(groups, func(group int) error {
+		path := fmt.Sprintf(namespace+"groups/bench-%d/policy", group)
+		return c.send(0, fasthttp.MethodPut, path, []byte(`{"intervalMillis":60000,"misses":10}`), nil)
+	})
 }
 
-func (s gmStore) put(worker int, key string, value []byte) error {
-	return s.send(worker, fasthttp.MethodPut, "kv/"+key, value)
+// runUntilReady allows time for a build.
+func (c *gmCluster) runUntilReady(up *exec.Cmd) (err error) {
+	var messages bytes.Buffer
+	up.Stderr = &messages
+	if c.up, err = c.here.start(up); err != nil {
+		return err
+	}
+	defer time.AfterFunc(10*time.Minute, c.up.stop).Stop()
+	for !c.state().Ready {
+		select {
+		case <-c.up.ended:
+			return errors.New(c.title + " did not start: " + messages.String())
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+	return nil
 }
 
-func (s gmStore) get(worker int, key string) error {
-	return s.send(worker, fasthttp.MethodGet, "kv/"+key, nil)
+func (c *gmCluster) state() (found upFile) {
+	content, _ := os.ReadFile(filepath.Join(c.data, "up.json"))
+	_ = json.Unmarshal(content, &found)
+	return found
+}
+
+func (c *gmCluster) name() string { return c.title }
+
+func (c *gmCluster) put(client int, key string) error {
+	return c.send(client, fasthttp.MethodPut, namespace+"kv/"+key, value, nil)
+}
+
+func (c *gmCluster) get(client int, key string) error {
+	return c.send(client, fasthttp.MethodGet, namespace+"kv/"+key, nil, nil)
 }
 
 // join gives the member another address each time, so that it replaces the one before.
-func (s gmStore) join(worker, count int) error {
-	member := fmt.Sprintf(`{"memberId":"w%d","address":"127.0.0.1:%d","heartbeat":"tcp"}`, worker, 1+count%2)
-	return s.send(worker, fasthttp.MethodPost, fmt.Sprintf("groups/bench-%d/members", worker%groups), []byte(member))
+func (c *gmCluster) join(client, count int) error {
+	member := fmt.Appendf(nil, `{"memberId":"w%d","address":%q,"heartbeat":"tcp"}`, client, address(1+count%2))
+	return c.send(client, fasthttp.MethodPost, fmt.Sprintf(namespace+"groups/bench-%d/members", client%groups), member, nil)
 }
 
-func (s gmStore) send(worker int, method, path string, body []byte) error {
+func (c *gmCluster) pids() (pids [nodes]int) {
+	byName := c.state().Nodes
+	for node := range nodes {
+		pids[node] = byName[fmt.Sprint("node-", node+1)]
+	}
+	return pids
+}
+
+func (c *gmCluster) leads(node int) bool {
+	var raft struct{ Role string }
+	return c.send(node, fasthttp.MethodGet, "/v1/raft", nil, &raft) == nil && raft.Role == "leader"
+}
+
+// restart leaves that to gm up.
+func (c *gmCluster) restart(int) error { return nil }
+
+func (c *gmCluster) url(node int) string {
+	if c.clients[node].IsTLS {
+		return "https://" + c.clients[node].Addr
+	}
+	return "http://" + c.clients[node].Addr
+}
+
+// send decodes the answer into result, unless that is nil.
+func (c *gmCluster) send(client int, method, path string, body []byte, result any) error {
 	request, answer := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(request)
 	defer fasthttp.ReleaseResponse(answer)
-	node := s[worker%len(s)]
-	request.SetRequestURI("http://" + node.Addr + "/v1/namespaces/default/" + path)
-	if strings.HasPrefix(path, "groups/") {
+	request.SetRequestURI(c.url(client%nodes) + path)
+	if strings.HasPrefix(path, namespace+"groups/") {
 		request.Header.SetContentType("application/json")
 	}
 	request.Header.SetMethod(method)
 	request.SetBody(body)
-	if err := node.DoTimeout(request, answer, limit); err != nil {
+	if err := c.clients[client%nodes].DoTimeout(request, answer, 3*limit); err != nil {
 		return err
 	}
 	if answer.StatusCode() >= 300 {
 		return fmt.Errorf("status %d: %s", answer.StatusCode(), answer.Body())
 	}
-	return nil
-}
-
-// await returns once every node answers.
-func await(cluster store) error {
-	var err error
-	for end := time.Now().Add(3 * limit); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
-		err = nil
-		for worker := range 6 {
-			if failure := cluster.put(worker, "k0", []byte("0")); failure != nil {
-				err = failure
-			}
-		}
-		if err == nil {
-			return nil
-		}
+	if result == nil {
+		return nil
 	}
-	return err
+	return json.Unmarshal(answer.Body(), result)
 }
 
-func freeAddress() string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+// bench starts gm bench, and returns as soon as that has printed its report.
+func (c *gmCluster) bench(report any, arguments ...string) (*process, error) {
+	command := exec.Command(c.launcher, append([]string{"bench"}, arguments...)...)
+	command.Args = append(command.Args, "--json", "--server", c.url(0)+","+c.url(1)+","+c.url(2))
+	output, input, err := os.Pipe()
 	if err != nil {
-		return "127.0.0.1:0"
+		return nil, err
 	}
-	defer listener.Close()
-	return listener.Addr().String()
+	defer output.Close()
+	var messages bytes.Buffer
+	command.Stdout, command.Stderr = input, &messages
+	started, err := c.here.start(command)
+	_ = input.Close()
+	if err == nil && json.NewDecoder(output).Decode(report) != nil {
+		started.stop()
+		err = fmt.Errorf("gm bench %s failed: %s", arguments[0], &messages)
+	}
+	return started, err
+}
+
+// staleReads is the same cluster, if reads don't ask other nodes.
+type staleReads struct{ *gmCluster }
+
+func (s staleReads) name() string { return "gm, stale" }
+
+func (s staleReads) get(client int, key string) error {
+	return s.gmCluster.get(client, key+"?consistency=stale")
 }

@@ -1,30 +1,31 @@
-// Command peers puts the same load on etcd and on a cluster of gm up, and prints both.
+// Command peers puts the same load on gm, etcd and ZooKeeper. "gm bench peers" starts it, and has its help.
 //
-//	peers [-seconds N] [-rounds N] [-warm-up N] GM
-//
-// GM is the launcher. Each has three nodes on this machine; clients are spread over all of them. Both run all the time
-// and take turns, because a virtual machine can be twice as fast one minute later.
+// Each has three nodes on this machine, and clients are spread over all of them. All run at the same time and take
+// turns, because a virtual machine can be twice as fast one minute later.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
+	"os/exec"
+	"runtime"
 	"slices"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdmain"
 )
 
-var loads = []load{
-	{"put", 1}, {"put", 16}, {"put", 256},
-	{"linearizable get", 1}, {"linearizable get", 16}, {"linearizable get", 256},
-	{"join", 1}, {"join", 16}, {"join", 256},
-}
+var parts = []string{"speed", "members", "failover"}
 
 type settings struct {
-	each, warmUp time.Duration
-	rounds       int
+	gm, before, java, zooKeeper string
+	turn, warmUp                time.Duration
+	rounds                      int
+	parts                       []string
+	onlyCheck                   bool
 }
 
 func main() {
@@ -32,95 +33,90 @@ func main() {
 		etcdmain.Main(os.Args[1:])
 		return
 	}
-	seconds := flag.Float64("seconds", 2, "how long each measurement takes")
-	rounds := flag.Int("rounds", 5, "how many measurements there are of each figure; their median counts")
-	warmUp := flag.Float64("warm-up", 300, "how long gm's nodes work before: Java compiles their code meanwhile")
-	flag.Parse()
-	if flag.NArg() != 1 || *seconds <= 0 || *rounds < 1 || *warmUp < 0 {
-		fmt.Fprintln(os.Stderr, "usage: peers [-seconds N] [-rounds N] [-warm-up N] GM")
+	with, err := parse(os.Args[1:])
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "error: %v: see gm bench peers --help\n", err)
 		os.Exit(2)
 	}
-	if err := compare(flag.Arg(0), settings{duration(*seconds), duration(*warmUp), *rounds}); err != nil {
+	if with.onlyCheck {
+		return
+	}
+	if err := compare(with); err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
 		os.Exit(1)
 	}
 }
 
-func duration(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+func parse(arguments []string) (settings, error) {
+	var with settings
+	flags := flag.NewFlagSet("peers", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.StringVar(&with.gm, "gm", "", "the launcher")
+	flags.StringVar(&with.before, "before", "", "the launcher of another build")
+	flags.StringVar(&with.java, "java", "", "the Java for ZooKeeper")
+	flags.StringVar(&with.zooKeeper, "zookeeper", "", "the directory of ZooKeeper's jars")
+	flags.BoolVar(&with.onlyCheck, "check", false, "only check the arguments")
+	flags.IntVar(&with.rounds, "rounds", 5, "the number of turns")
+	seconds := flags.Float64("seconds", 2, "the length of a turn")
+	warmUp := flags.Float64("warm-up", 200, "the seconds of load before")
+	// options may also follow a part
+	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
+		if err != nil {
+			return with, err
+		}
+		if !slices.Contains(parts, flags.Arg(0)) {
+			return with, fmt.Errorf("unknown argument %q", flags.Arg(0))
+		}
+		with.parts = append(with.parts, flags.Arg(0))
+	}
+	if with.parts == nil {
+		with.parts = parts
+	}
+	with.turn, with.warmUp = time.Duration(*seconds*1e9), time.Duration(*warmUp*1e9)
+	switch {
+	case with.turn <= 0:
+		return with, errors.New("--seconds must be more than 0")
+	case with.rounds < 1:
+		return with, errors.New("--rounds must be 1 or more")
+	case with.warmUp < 0:
+		return with, errors.New("--warm-up must be 0 or more")
+	case with.before != "":
+		if _, err := exec.LookPath(with.before); err != nil {
+			return with, fmt.Errorf("--before must be the gm of another checkout, not %q", with.before)
+		}
+	}
+	return with, nil
+}
 
-func compare(gm string, with settings) error {
-	directory, err := os.MkdirTemp("", "gm-peers-")
+func compare(with settings) error {
+	here, err := newWorkspace()
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(directory)
-	theirs, stop, err := startEtcd(directory)
+	defer here.close()
+	fmt.Printf("%s/%s, %d cores for all nodes and the load\n", runtime.GOOS, runtime.GOARCH, runtime.NumCPU())
+	etcd, err := startEtcd(here)
 	if err != nil {
-		return fmt.Errorf("etcd: %w", err)
+		return err
 	}
-	defer stop()
-	ours, stopOurs, err := startGm(gm, directory)
+	zooKeeper, err := startZooKeeper(here, with.java, with.zooKeeper)
 	if err != nil {
-		return fmt.Errorf("gm: %w", err)
+		return err
 	}
-	defer stopOurs()
-	if err := warm(theirs, 3*time.Second); err != nil {
-		return fmt.Errorf("etcd: %w", err)
+	gm, err := startGm(here, "gm", with.gm, false)
+	if err != nil {
+		return err
 	}
-	if err := warm(ours, with.warmUp); err != nil {
-		return fmt.Errorf("gm: %w", err)
+	if slices.Contains(with.parts, "speed") {
+		err = compareSpeed(here, gm, etcd, zooKeeper, with)
+	} else {
+		err = warm(gm, with.warmUp)
 	}
-	fmt.Printf("%-17s %7s  %22s  %22s  %s\n", "", "clients", "etcd", "gm", "gm's time to etcd's")
-	for _, load := range loads {
-		if err := measure(load, theirs, ours, with); err != nil {
-			return err
-		}
+	if err == nil && slices.Contains(with.parts, "members") {
+		err = measureMembers(gm, etcd)
 	}
-	return nil
-}
-
-// warm spends the same time on each kind of load.
-func warm(cluster store, lasting time.Duration) error {
-	kinds := []load{{"put", 256}, {"join", 256}, {"linearizable get", 256}, {"put", 16}, {"put", 1}}
-	for _, kind := range kinds {
-		if _, err := kind.run(cluster, lasting/time.Duration(len(kinds))); err != nil {
-			return err
-		}
+	if err == nil && slices.Contains(with.parts, "failover") {
+		err = compareFailover(with.rounds, gm, etcd, zooKeeper)
 	}
-	return nil
-}
-
-// measure puts a load on both clusters in turns, and prints medians. The last column is the median of the ratios.
-func measure(load load, theirs, ours store, with settings) error {
-	var etcd, gm []figure
-	var ratios []float64
-	for range with.rounds {
-		their, err := load.run(theirs, with.each)
-		if err != nil {
-			return fmt.Errorf("etcd: %w", err)
-		}
-		our, err := load.run(ours, with.each)
-		if err != nil {
-			return fmt.Errorf("gm: %w", err)
-		}
-		etcd, gm = append(etcd, their), append(gm, our)
-		ratios = append(ratios, our.median/their.median)
-	}
-	fmt.Printf("%-17s %7d  %9.0f/s %8.2f ms  %9.0f/s %8.2f ms  %.2f\n", load.operation, load.clients,
-		median(etcd, figure.perSecond), median(etcd, figure.millis),
-		median(gm, figure.perSecond), median(gm, figure.millis), middle(ratios))
-	return nil
-}
-
-func median(figures []figure, of func(figure) float64) float64 {
-	var values []float64
-	for _, each := range figures {
-		values = append(values, of(each))
-	}
-	return middle(values)
-}
-
-func middle(values []float64) float64 {
-	slices.Sort(values)
-	return values[len(values)/2]
+	return err
 }

@@ -40,6 +40,11 @@ final class BenchFillCommand implements Callable<Integer> {
     @Option(names = "--hold", paramLabel = "SECONDS", description = "Keep answering heartbeats for this long.")
     private int holdSeconds;
 
+    @Option(
+            names = "--default-heartbeats",
+            description = "A heartbeat every 5 s instead of every minute, and removal after three misses.")
+    private boolean defaultHeartbeats;
+
     BenchFillCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -52,7 +57,8 @@ final class BenchFillCommand implements Callable<Integer> {
         Map<String, Object> more = new LinkedHashMap<>();
         try (HeartbeatResponder heartbeats = new HeartbeatResponder()) {
             ApiClient client = options.client(invocation);
-            BenchGroup group = BenchGroup.make(client, heartbeats.address());
+            BenchGroup group = BenchGroup.make(
+                    client, heartbeats.address(), defaultHeartbeats ? BenchGroup.USUAL : BenchGroup.PATIENT);
             more.put("group", group.name());
             more.put("residentMebibytesBefore", NodeMemory.residentMebibytes(invocation));
             Joins joins = Joins.once(group, heartbeats.keys(), rounded);

@@ -27,7 +27,10 @@ import java.util.stream.Stream;
  * @param identity the header line that identifies this caller, if there is one
  */
 record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
-    private static final Policy PATIENT = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
+    static final Policy PATIENT = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
+
+    /** The default heartbeats, to measure those. */
+    static final Policy USUAL = new Policy(null, null, Limits.MAX_MEMBERS);
 
     /** The most ended members that nodes accept in one request. */
     private static final int ENDED_AT_ONCE = 1_000;
@@ -36,6 +39,10 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
 
     /** Sets the group's policy; the first join creates the group. */
     static BenchGroup make(ApiClient client, String heartbeatAddress) {
+        return make(client, heartbeatAddress, PATIENT);
+    }
+
+    static BenchGroup make(ApiClient client, String heartbeatAddress, Policy policy) {
         String name = "bench-"
                 + Long.toString(ThreadLocalRandom.current().nextLong(1L << 40), 36)
                         .toLowerCase(Locale.ROOT);
@@ -45,7 +52,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
                 client.connector().authorization().stream()
                         .map(value -> "Authorization: " + value)
                         .toList());
-        group.put(PATIENT, client);
+        group.put(policy, client);
         return group;
     }
 

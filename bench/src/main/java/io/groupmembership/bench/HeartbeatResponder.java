@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,8 @@ final class HeartbeatResponder implements AutoCloseable {
 
     HeartbeatResponder() throws IOException {
         channel = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        // one socket stands for all members, and must not drop a burst of their pings
+        channel.setOption(StandardSocketOptions.SO_RCVBUF, 4 * 1024 * 1024);
         Thread.ofPlatform().daemon().name("heartbeats").start(this::answer);
     }
 
