@@ -105,11 +105,11 @@ public final class Kubectl {
                     CompletableFuture.supplyAsync(() -> firstLine(lines)).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             Matcher forwarded = FORWARDED.matcher(said.orElse(""));
             if (!forwarded.matches()) {
+                // read first, because destroy closes the streams
+                String why = said.orElseGet(() -> lastLine(
+                        errors.completeOnTimeout("", 1, TimeUnit.SECONDS).join()));
                 process.destroy();
-                throw failed(
-                        arguments,
-                        said.orElseGet(() -> lastLine(errors.completeOnTimeout("", 1, TimeUnit.SECONDS)
-                                .join())));
+                throw failed(arguments, why);
             }
             Thread.ofPlatform().daemon().name("port-forward").start(() -> readOn(process, lines));
             return new Forwarded(process, Integer.parseInt(forwarded.group(1)));
