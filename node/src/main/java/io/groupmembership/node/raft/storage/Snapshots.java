@@ -2,6 +2,7 @@ package io.groupmembership.node.raft.storage;
 
 import java.io.IOException;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
@@ -27,5 +28,13 @@ public final class Snapshots extends SimpleStateMachineStorage {
     @Override
     public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
         return empty ? null : super.getLatestSnapshot();
+    }
+
+    /** Ratis calls this for each entry while a snapshot is overdue. */
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+        if (!empty) {
+            super.cleanupOldSnapshots(policy);
+        }
     }
 }
