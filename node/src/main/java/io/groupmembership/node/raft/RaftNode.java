@@ -206,11 +206,7 @@ public final class RaftNode implements Replica {
         PeerLink link = new PeerLink(division, client, reconnection, message -> hearer.accept(message));
         PeerQuestions questions = new PeerQuestions(groupId, tls);
         ReadRounds reads = new ReadRounds(
-                new DivisionPeers(division, questions),
-                holder::whenApplied,
-                commit::barrier,
-                settings.queueCapacity(),
-                ReadRounds::afterThisPass);
+                new DivisionPeers(division, questions), holder::whenApplied, commit::barrier, settings.queueCapacity());
         running = new Running(server, division, sender, commit, link, questions, reads);
         catchUp(commit);
         var _ = scheduler.scheduleWithFixedDelay(this::note, PROVEN_MILLIS, PROVEN_MILLIS, TimeUnit.MILLISECONDS);

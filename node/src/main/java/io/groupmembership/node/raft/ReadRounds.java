@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -32,7 +31,6 @@ final class ReadRounds {
     private final LongFunction<CompletableFuture<Void>> whenApplied;
     private final Supplier<CompletableFuture<Void>> log;
     private final int capacity;
-    private final Executor afterOtherReads;
     private @Nullable Round next;
     private int underWay;
     private volatile long pausedUntilNanos = System.nanoTime();
@@ -54,15 +52,12 @@ final class ReadRounds {
      * @param whenApplied completes when this node has applied the entry with an index
      * @param log the fallback: a barrier that waits for a log entry
      * @param capacity how many reads may wait for a round
-     * @param afterOtherReads begins rounds, so that reads that arrive together can share one
      */
     ReadRounds(
             Peers peers,
             LongFunction<CompletableFuture<Void>> whenApplied,
             Supplier<CompletableFuture<Void>> log,
-            int capacity,
-            Executor afterOtherReads) {
-        this.afterOtherReads = afterOtherReads;
+            int capacity) {
         this.peers = peers;
         this.whenApplied = whenApplied;
         this.log = log;
@@ -88,7 +83,8 @@ final class ReadRounds {
                 return joined.done;
             }
         }
-        afterOtherReads.execute(() -> {
+        // so that reads that arrive together share the round
+        afterThisPass(() -> {
             joined.due = true;
             beginNext();
         });
@@ -116,7 +112,7 @@ final class ReadRounds {
     }
 
     /** On an event loop, runs a task after the requests that have already arrived there; elsewhere at once. */
-    static void afterThisPass(Runnable task) {
+    private static void afterThisPass(Runnable task) {
         EventExecutor loop = ThreadExecutorMap.currentExecutor();
         if (loop == null || loop.isShuttingDown()) {
             task.run();

@@ -32,8 +32,7 @@ class ReadRoundsTest {
                 entries.add(new CompletableFuture<>());
                 return entries.getLast();
             },
-            CAPACITY,
-            ReadRounds::afterThisPass);
+            CAPACITY);
 
     private final class Peers implements ReadRounds.Peers {
         @Override
