@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -141,15 +140,21 @@ func takeTurns(work load, clusters []cluster, with settings) error {
 // compareBatches uses gm bench, which answers the heartbeats of the members that it joins.
 func compareBatches(builds []*gmCluster, rounds int) error {
 	fmt.Println("\njoins a second, 64 in each request, by 16 clients")
-	for _, each := range builds {
-		var report struct{ Results []struct{ PerSecond float64 } }
-		sizes := "64" + strings.Repeat(",64", rounds)
-		if _, err := each.bench(&report, "joins", "--clients=1", "--batches="+sizes, "--warm-up=0", "--seconds=3"); err != nil {
-			return err
+	rates := make([][]float64, len(builds))
+	for range rounds {
+		for i, each := range builds {
+			var report struct{ Results [3]struct{ PerSecond float64 } }
+			tool, err := each.bench(&report, "joins", "--clients=1", "--batches=64,64", "--warm-up=0", "--seconds=2")
+			if err != nil {
+				return err
+			}
+			tool.stop()
+			// the single joins and the first batches warm up the tool
+			rates[i] = append(rates[i], report.Results[2].PerSecond)
 		}
-		// without the single joins and the first round
-		counted := report.Results[2:]
-		fmt.Printf("  %-10s %7.0f\n", each.name(), median(rounds, func(round int) float64 { return counted[round].PerSecond }))
+	}
+	for i, each := range builds {
+		fmt.Printf("  %-10s %7.0f\n", each.name(), median(rounds, func(round int) float64 { return rates[i][round] }))
 	}
 	return nil
 }
