@@ -31,8 +31,8 @@ class DirectRoutes {
     /** Also before the page and the streams, whose paths would be compared first. */
     private static final int BEFORE_RESOURCES = 800;
 
-    private static final String MEMBERS = "/v1/namespaces/{namespace}/groups/{group}/members";
-    private static final String KEY = "/v1/namespaces/{namespace}/kv/{key:.+}";
+    private static final String MEMBERS = MembersResource.GROUP + "/members";
+    private static final String KEY = KeyValueResource.STORE + KeyValueResource.KEY;
 
     /** Quarkus labels metrics and traces with this value. Without it, each key would have a series of its own. */
     private static final String TEMPLATE = "UrlPathTemplate";

@@ -29,10 +29,11 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 /** The key-value store: linearizable put, get, delete and compare-and-set. */
-@Path("/v1/namespaces/{namespace}/kv")
+@Path(KeyValueResource.STORE)
 @Tag(name = "kv", description = "A linearizable key-value store; values are raw bytes, up to 512 KiB")
 public class KeyValueResource {
-    private static final String KEY = "/{key:.+}";
+    static final String STORE = "/v1/namespaces/{namespace}/kv";
+    static final String KEY = "/{key:.+}";
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
 

@@ -47,10 +47,12 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 /** Joining and leaving a group. */
-@Path("/v1/namespaces/{namespace}/groups/{group}")
+@Path(MembersResource.GROUP)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members", description = "Join and leave a group")
 public class MembersResource {
+    static final String GROUP = "/v1/namespaces/{namespace}/groups/{group}";
+
     /** Longer bodies are parsed off the event loop. */
     private static final int LONG_BODY_BYTES = 64 * 1024;
 
