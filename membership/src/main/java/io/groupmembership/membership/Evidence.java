@@ -40,9 +40,10 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
         return Collections.unmodifiableMap(figures);
     }
 
+    /** Texts are shared: after a mass failure, the leader holds the same few for every member. */
     private static String cut(String text) {
         if (text.length() <= MAX_TEXT) {
-            return text;
+            return text.intern();
         }
         int end = Character.isHighSurrogate(text.charAt(MAX_TEXT - 1)) ? MAX_TEXT - 1 : MAX_TEXT;
         return text.substring(0, end);

@@ -8,11 +8,13 @@ import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.NodeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Collects suspicions on the leader, so that members that die together are removed in one view.
@@ -23,11 +25,16 @@ import org.jspecify.annotations.Nullable;
  * are removed with one command. So a new leader first waits for a report from every node. Revoked members are removed
  * at once, because nobody dies together with them.
  *
- * <p>A proposal is repeated if its outcome was not applied and the monitor still reports the member, because proposals
- * may get lost with a leader. Not thread-safe.
+ * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So {@value #MANY}
+ * or more suspected members wait up to one more interval: until they are as many as the reports have counted, and no
+ * new suspicion has arrived in the time in which a lost one is repeated.
+ *
+ * <p>A proposal is repeated if its outcome was not applied and a monitor still reports a member, because proposals may
+ * get lost. It is repeated for the whole group, because it may overtake the first one. Not thread-safe.
  */
 public final class Cut {
     private static final long AGAIN_NANOS = MemberWatch.REPEAT_NANOS;
+    private static final int MANY = 100;
 
     private static final class Held {
         private Target target;
@@ -41,16 +48,29 @@ public final class Cut {
             this.sinceNanos = nowNanos;
         }
 
-        boolean isDue(long nowNanos) {
-            return !proposed || (told && nowNanos - proposedNanos >= AGAIN_NANOS);
+        boolean isDueAgain(long nowNanos) {
+            return proposed && told && nowNanos - proposedNanos >= AGAIN_NANOS;
         }
     }
 
     private record Missing(Map<GroupKey, Integer> members, long atNanos) {}
 
+    /** The suspected members of a group whose removal has not been proposed. */
+    private record Waiting(int members, long shortestNanos, long longestNanos) {
+        Waiting and(Waiting other) {
+            return new Waiting(
+                    members + other.members,
+                    Math.min(shortestNanos, other.shortestNanos),
+                    Math.max(longestNanos, other.longestNanos));
+        }
+    }
+
     private final ClusterTiming timing;
     private final Map<Long, Held> suspicions = new LinkedHashMap<>();
     private final Map<String, Missing> missing = new HashMap<>();
+
+    /** The highest count that each node has reported since the group was last cut or healthy. */
+    private final Map<GroupKey, Map<String, Integer>> mostMissing = new HashMap<>();
 
     public Cut(ClusterTiming timing) {
         this.timing = timing;
@@ -70,23 +90,22 @@ public final class Cut {
     /** Records how many members of each group miss their rounds; a monitor reports this with each beat. */
     public void missing(String nodeId, Map<GroupKey, Integer> members, long nowNanos) {
         missing.put(nodeId, new Missing(members, nowNanos));
+        members.forEach((group, count) ->
+                mostMissing.computeIfAbsent(group, _ -> new HashMap<>()).merge(nodeId, count, Math::max));
     }
 
-    /** The members to remove now, with one command. */
+    /** The members to remove now. */
     public List<Target> due(MembershipState state, long nowNanos) {
         suspicions.values().removeIf(held -> !matters(held.target, state));
-        Map<GroupKey, Long> firstNanos = new HashMap<>();
-        for (Held held : suspicions.values()) {
-            if (!held.proposed && isCrash(held)) {
-                firstNanos.merge(held.target.group(), held.sinceNanos, (one, other) -> one - other < 0 ? one : other);
-            }
-        }
+        Set<GroupKey> complete = completeGroups(state, nowNanos);
+        Set<GroupKey> again = suspicions.values().stream()
+                .filter(held -> held.isDueAgain(nowNanos))
+                .map(held -> held.target.group())
+                .collect(Collectors.toSet());
         List<Target> due = new ArrayList<>();
         for (Held held : suspicions.values()) {
-            if (held.isDue(nowNanos)
-                    && (held.proposed
-                            || !isCrash(held)
-                            || isComplete(held.target.group(), firstNanos, state, nowNanos))) {
+            GroupKey group = held.target.group();
+            if (held.proposed ? again.contains(group) : !isCrash(held) || complete.contains(group)) {
                 held.proposed = true;
                 held.told = false;
                 held.proposedNanos = nowNanos;
@@ -100,20 +119,45 @@ public final class Cut {
         return held.target.reason() == LeaveReason.CRASHED;
     }
 
-    private boolean isComplete(GroupKey group, Map<GroupKey, Long> firstNanos, MembershipState state, long nowNanos) {
-        Long first = firstNanos.get(group);
-        long longestNanos = state.policy(group).intervalMillis() * 1_000_000L + timing.tickNanos();
-        return first == null
-                || nowNanos - first >= longestNanos
-                || state.nodes().stream()
-                        .filter(NodeRecord::live)
-                        .allMatch(node -> saysNoneMisses(missing.get(node.nodeId()), group, nowNanos));
+    private Set<GroupKey> completeGroups(MembershipState state, long nowNanos) {
+        Map<GroupKey, Waiting> waiting = new HashMap<>();
+        for (Held held : suspicions.values()) {
+            if (!held.proposed && isCrash(held)) {
+                long nanos = nowNanos - held.sinceNanos;
+                waiting.merge(held.target.group(), new Waiting(1, nanos, nanos), Waiting::and);
+            }
+        }
+        forgetOldReports(waiting.keySet(), nowNanos);
+        waiting.entrySet().removeIf(group -> !isComplete(group.getKey(), group.getValue(), state));
+        mostMissing.keySet().removeAll(waiting.keySet());
+        return waiting.keySet();
     }
 
-    private boolean saysNoneMisses(@Nullable Missing report, GroupKey group, long nowNanos) {
-        return report != null
-                && nowNanos - report.atNanos() < timing.nodeTimeoutNanos()
-                && !report.members().containsKey(group);
+    private void forgetOldReports(Set<GroupKey> waiting, long nowNanos) {
+        missing.values().removeIf(report -> nowNanos - report.atNanos() >= timing.nodeTimeoutNanos());
+        Set<GroupKey> unhealthy = new HashSet<>(waiting);
+        missing.values().forEach(report -> unhealthy.addAll(report.members().keySet()));
+        mostMissing.keySet().retainAll(unhealthy);
+    }
+
+    private int expected(GroupKey group) {
+        return mostMissing.getOrDefault(group, Map.of()).values().stream()
+                .mapToInt(Integer::intValue)
+                .sum();
+    }
+
+    private boolean isComplete(GroupKey group, Waiting waiting, MembershipState state) {
+        long intervalNanos = state.policy(group).intervalMillis() * 1_000_000L;
+        long waitedNanos = waiting.longestNanos() - timing.tickNanos();
+        boolean growing = waiting.shortestNanos() < AGAIN_NANOS + timing.tickNanos();
+        if (waiting.members() >= MANY && (waiting.members() < expected(group) || growing)) {
+            return waitedNanos >= 2 * intervalNanos;
+        }
+        return waitedNanos >= intervalNanos
+                || state.nodes().stream()
+                        .filter(NodeRecord::live)
+                        .map(node -> missing.get(node.nodeId()))
+                        .allMatch(report -> report != null && !report.members().containsKey(group));
     }
 
     private static boolean matters(Target target, MembershipState state) {

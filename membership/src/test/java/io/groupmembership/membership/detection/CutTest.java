@@ -104,6 +104,96 @@ class CutTest {
         assertThat(dueAt(atMillis)).hasSize(due);
     }
 
+    private void manySuspected(long millis) {
+        for (int number = 0; number < 100; number++) {
+            String memberId = "many-" + millis + "-" + number;
+            cluster.in(TestCluster.PAYMENTS, TestCluster.agent(memberId, (int) millis + 100 + number));
+            suspected(TestCluster.PAYMENTS, memberId, millis);
+        }
+    }
+
+    private void reportsCount101AndOneSuspicionIsLate() {
+        says(1, 50, 0);
+        says(2, 51, 0);
+        assertThat(dueAt(0)).isEmpty();
+        manySuspected(100);
+    }
+
+    @Test
+    void manyWaitForAllThatWereReportedMissing() {
+        // given
+        reportsCount101AndOneSuspicionIsLate();
+        allSayNoneMisses(6_000);
+        assertThat(dueAt(6_000)).isEmpty();
+
+        // when
+        suspected(TestCluster.PAYMENTS, "m-1", 7_000);
+
+        // then
+        assertThat(dueAt(8_500)).hasSize(101);
+    }
+
+    /** The last one may have answered again. */
+    @Test
+    void manyWaitForTwoIntervalsAndATickAtMostAndTheNextCutCountsAnew() {
+        reportsCount101AndOneSuspicionIsLate();
+        assertThat(dueAt(10_599)).isEmpty();
+        assertThat(dueAt(10_600)).hasSize(100);
+
+        manySuspected(11_000);
+        allSayNoneMisses(12_500);
+        assertThat(dueAt(12_500)).hasSize(100);
+    }
+
+    @Test
+    void membersThatAnsweredAgainBeforeAnySuspicionAreNotWaitedFor() {
+        // given
+        says(1, 500, 0);
+        assertThat(dueAt(0)).isEmpty();
+        allSayNoneMisses(500);
+        assertThat(dueAt(500)).isEmpty();
+
+        // when
+        manySuspected(1_000);
+        allSayNoneMisses(2_500);
+
+        // then
+        assertThat(dueAt(2_500)).hasSize(100);
+    }
+
+    /** Its reports count nobody: the members were suspected under the former leader. */
+    @Test
+    void aNewLeaderWaitsUntilManySuspicionsHaveAllBeenRepeated() {
+        // given
+        manySuspected(0);
+        allSayNoneMisses(400);
+        assertThat(dueAt(400)).isEmpty();
+
+        // when
+        manySuspected(1_000);
+        allSayNoneMisses(2_000);
+
+        // then
+        assertThat(dueAt(2_499)).isEmpty();
+        assertThat(dueAt(2_500)).hasSize(200);
+    }
+
+    @Test
+    void aProposalIsRepeatedForTheWholeGroup() {
+        // given
+        allSayNoneMisses(0);
+        suspected(TestCluster.PAYMENTS, "m-1", 0);
+        suspected(TestCluster.PAYMENTS, "m-2", 0);
+        suspected(TestCluster.ORDERS, "o-1", 0);
+        assertThat(dueAt(0)).hasSize(3);
+
+        // when
+        suspected(TestCluster.PAYMENTS, "m-2", 1_000);
+
+        // then
+        assertThat(dueAt(1_000)).containsExactly("m-1", "m-2");
+    }
+
     @Test
     void aNewLeaderHearsEveryLiveNodeFirst() {
         // given

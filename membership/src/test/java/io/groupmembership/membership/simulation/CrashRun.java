@@ -125,6 +125,12 @@ final class CrashRun {
                 .keepsRestarting(aFollower(), 12 * World.SECOND, 20 * World.SECOND, 5 * World.SECOND);
     }
 
+    /** One message in five is up to 1.2 s late, so that others overtake it, as between overloaded nodes. */
+    void messagesAreLate() {
+        world.latePercent = 20;
+        world.latestNanos = 1_200 * World.MILLI;
+    }
+
     /** Each node stands still for 400 ms in every 2 s, for ever. */
     void allNodesKeepStalling() {
         new LastingFaults(simulation).allKeepStalling();

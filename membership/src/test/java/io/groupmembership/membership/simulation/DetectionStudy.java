@@ -138,9 +138,14 @@ final class DetectionStudy {
 
     /** So many of one large group, at once. */
     static Times mass(Profile profile, long seed, int members, int crashing) {
+        return mass(profile, seed, members, crashing, _ -> {});
+    }
+
+    static Times mass(Profile profile, long seed, int members, int crashing, Consumer<CrashRun> faults) {
         CrashRun run = new CrashRun(profile, seed);
         List<Client> all = run.join(Faults.PAYMENTS, members);
         run.settle();
+        faults.accept(run);
         run.crashAt(run.between(0, 10 * World.SECOND), run.some(all, crashing), false);
         return run.times();
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short form of {@link DetectionStudy}. */
 @Tag("slow")
@@ -44,6 +45,17 @@ class DetectionStudyTest {
     @MethodSource("profiles")
     void allThatDieAtOnceAreOneViewOrTwo(DetectionStudy.Profile profile) {
         assertFoundTogether(profile, DetectionStudy.mass(profile, 1, 500, 500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 2, 3})
+    void manyThatDieAtOnceAreOneViewIfSuspicionsAreLate(long seed) {
+        DetectionStudy.Profile profile = DetectionStudy.Profile.USUAL;
+
+        DetectionStudy.Times times = DetectionStudy.mass(profile, seed, 300, 300, CrashRun::messagesAreLate);
+
+        assertFoundTogether(profile, times);
+        assertThat(times.views()).isEqualTo(1);
     }
 
     private static void assertFoundTogether(DetectionStudy.Profile profile, DetectionStudy.Times times) {

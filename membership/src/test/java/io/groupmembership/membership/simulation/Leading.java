@@ -2,9 +2,9 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.RemoveCommands;
 import io.groupmembership.membership.detection.Cut;
 import io.groupmembership.membership.detection.NodeRoll;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,9 +41,7 @@ final class Leading {
     void turn() {
         roll.turn(simulation.log.size() - 1L, node.state.nodes(), node.state::longestLeaseMillis, node.clockNow())
                 .forEach(command -> simulation.raft.proposeAsLeader(node, command));
-        List<Command.Target> due = cut.due(node.state, node.clockNow());
-        if (!due.isEmpty()) {
-            simulation.raft.propose(node, new Command.Remove(due));
-        }
+        RemoveCommands.of(cut.due(node.state, node.clockNow()))
+                .forEach(command -> simulation.raft.propose(node, command));
     }
 }

@@ -5,6 +5,7 @@ import io.groupmembership.membership.KeptMembers;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.PeerMessage;
+import io.groupmembership.membership.RemoveCommands;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -44,9 +45,6 @@ public final class LeaderDuty implements AutoCloseable {
     private static final long FOLLOWER_PERIOD_MILLIS = 250;
 
     private static final int MOST_WAITING = 4_096;
-
-    /** How many targets, with their evidence, fit into one log entry. */
-    private static final int TARGETS = 12_000;
 
     private static final CompletableFuture<Result> NOTHING = CompletableFuture.completedFuture(new Result.Done());
 
@@ -102,6 +100,9 @@ public final class LeaderDuty implements AutoCloseable {
      * whether its leader still has a majority only while nothing new is added to the log.
      */
     private CompletableFuture<Void> proposed = CompletableFuture.completedFuture(null);
+
+    /** The latest removals. The next ones wait for them, so that a slow log does not get the same members twice. */
+    private CompletableFuture<Void> removing = CompletableFuture.completedFuture(null);
 
     private volatile Consumer<MonitoredMember> prober = _ -> {};
     private @Nullable Leading leading;
@@ -201,7 +202,7 @@ public final class LeaderDuty implements AutoCloseable {
                 proposed = CompletableFuture.allOf(proposals.stream()
                         .map(command -> propose(now.term(), command))
                         .toArray(CompletableFuture[]::new));
-                remove(raft.read(state -> now.cut().due(state, clock.getAsLong())));
+                remove(now.cut());
                 now.returning().turn(clock.getAsLong());
             }
         } catch (RuntimeException e) {
@@ -253,17 +254,23 @@ public final class LeaderDuty implements AutoCloseable {
                 : agreed;
     }
 
-    private void remove(List<Command.Target> targets) {
-        for (int from = 0; from < targets.size(); from += TARGETS) {
-            List<Command.Target> part = targets.subList(from, Math.min(targets.size(), from + TARGETS));
-            LOG.info("removing {} members", part.size());
-            // lost removals are suspected again
-            var _ = submit(new Command.Remove(List.copyOf(part))).whenComplete((result, failure) -> {
-                if (failure != null) {
-                    LOG.info("{} removals were not committed: {}", part.size(), failure.getMessage());
-                }
-            });
+    private void remove(Cut cut) {
+        if (removing.isDone()) {
+            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong()));
+            removing = CompletableFuture.allOf(
+                    RemoveCommands.of(due).stream().map(this::remove).toArray(CompletableFuture[]::new));
         }
+    }
+
+    /** If a removal is lost, its members are suspected again. */
+    private CompletableFuture<Result> remove(Command.Remove command) {
+        int members = command.targets().size();
+        LOG.info("removing {} members", members);
+        return submit(command).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.info("{} removals were not committed: {}", members, failure.getMessage());
+            }
+        });
     }
 
     private CompletableFuture<Result> submit(Command command) {

@@ -60,6 +60,9 @@ public final class HeartbeatDetector implements FailureDetector {
     /** How late the loop may see what does not wake it up, such as a resolved name. */
     private static final long IDLE_MILLIS = 100;
 
+    /** How long a node with many members collects findings. A message for each pass would crowd out its beats. */
+    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     /**
@@ -119,6 +122,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private boolean workLeft;
     private boolean heard;
     private long nextBeatNanos;
+    private long toldNanos;
     private volatile boolean beating = true;
 
     /** Whether the loop may sleep for longer than a tick, so that changes must wake it. */
@@ -139,6 +143,7 @@ public final class HeartbeatDetector implements FailureDetector {
         // slightly more often than the leader's ticks, so that each tick has a beat of this node
         beatNanos = TimeUnit.MILLISECONDS.toNanos(setting.timing().tickMillis() * 9 / 10);
         nextBeatNanos = clock.getAsLong();
+        toldNanos = nextBeatNanos;
         localAddress = udp.localAddress();
         acks = udp.register(selector);
         hosts = new HostResolver(tuning.lookup());
@@ -400,9 +405,13 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private void tell(long nowNanos) {
         try {
-            heartbeats.tell(listener);
-            probing.tell(listener);
-            if (beating && nowNanos - nextBeatNanos >= 0) {
+            boolean beats = beating && nowNanos - nextBeatNanos >= 0;
+            if (beats || wheel.hasFew() || nowNanos - toldNanos >= TELL_NANOS) {
+                toldNanos = nowNanos;
+                heartbeats.tell(listener);
+                probing.tell(listener);
+            }
+            if (beats) {
                 nextBeatNanos = nowNanos + beatNanos;
                 long nonce = random.nextLong();
                 heartbeats.monitor().beat(nonce, nowNanos);
