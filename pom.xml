@@ -37,7 +37,6 @@
     <quarkus.platform.version>3.36.1</quarkus.platform.version>
     <ratis.version>3.3.0</ratis.version>
     <josdk.version>5.3.2</josdk.version>
-    <agrona.version>2.4.1</agrona.version>
     <jctools.version>4.0.6</jctools.version>
     <stork.version>2.7.9</stork.version>
     <spring-boot.version>4.0.0</spring-boot.version>
@@ -111,7 +110,6 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>

@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
  * Each pass
  *
  * <ol>
- *   <li>continues TCP and HTTP attempts that are ready, until the tick of the timer wheel is over,
+ *   <li>continues TCP and HTTP attempts that are ready, until the tick of the timers is over,
  *   <li>reads the acks, so that no member is judged while its answer is still in the socket,
  *   <li>applies the changes since the last pass,
  *   <li>runs the members that are due, and begins as many connections as allowed,
@@ -110,7 +110,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private final InetSocketAddress localAddress;
     private final HostResolver hosts;
     private final ConnectionProbes connections;
-    private final Wheel wheel;
+    private final Timers timers;
     private final Heartbeats heartbeats;
     private final Probing probing;
     private final TakenChanges changes;
@@ -148,14 +148,14 @@ public final class HeartbeatDetector implements FailureDetector {
         acks = udp.register(selector);
         hosts = new HostResolver(tuning.lookup());
         meter = new LoopMeter(clock.getAsLong());
-        wheel = new Wheel(clock.getAsLong());
+        timers = new Timers();
         connections = new ConnectionProbes(selector, tuning.openConnections(), clock, meter, setting.networks());
         GroupViews groups = new GroupViews();
         Wire wire = new Wire(clock, udp, lines, connections, hosts, meter, setting.keys());
         heartbeats = new Heartbeats(
                 wire,
                 groups,
-                wheel,
+                timers,
                 setting.nodeId(),
                 actions -> new NodeMonitor(
                         setting.nodeId(),
@@ -164,7 +164,7 @@ public final class HeartbeatDetector implements FailureDetector {
                         actions,
                         // random, because otherwise the members of a batch would always be pinged in one burst
                         member -> random.nextLong(member.intervalNanos())));
-        probing = new Probing(wire, wheel);
+        probing = new Probing(wire, timers);
         changes = new TakenChanges(heartbeats.monitor(), groups);
         onReady = key -> {
             if (!key.equals(acks)) {
@@ -227,7 +227,6 @@ public final class HeartbeatDetector implements FailureDetector {
     @Override
     public void viewChanged(GroupKey group, long view) {
         pending.viewChanged(group, view);
-        wake();
     }
 
     @Override
@@ -306,7 +305,7 @@ public final class HeartbeatDetector implements FailureDetector {
                     pass();
                 } catch (IOException | RuntimeException e) {
                     failed("a pass of the monitor's loop", e);
-                    LockSupport.parkNanos(Wheel.TICK_NANOS);
+                    LockSupport.parkNanos(Timers.TICK_NANOS);
                 }
             }
         } catch (IOException e) {
@@ -335,7 +334,7 @@ public final class HeartbeatDetector implements FailureDetector {
         heartbeats.setUnread(acksLeft || linesLeft);
         boolean changesLeft = changes.apply(pending, CHANGES_PER_PASS, clock);
         boolean askedLeft = hearOthers(nowNanos);
-        boolean turnsLeft = wheel.takeTurns(TURNS_PER_PASS, nowNanos);
+        boolean turnsLeft = timers.takeTurns(TURNS_PER_PASS, nowNanos);
         connections.startWaiting();
         workLeft = acksLeft || linesLeft || changesLeft || turnsLeft || askedLeft;
         tell(nowNanos);
@@ -343,14 +342,14 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     private void rest() throws IOException {
-        sleepsLong = wheel.hasFew();
+        sleepsLong = timers.areFew();
         // connections are checked in each tick; a flood of datagrams must not wake the loop more often than that
         boolean untilDue = sleepsLong && !heard && lines.open() == 0 && connections.open() + connections.waiting() == 0;
         int interest = untilDue ? SelectionKey.OP_READ : 0;
         if (acks.interestOps() != interest) {
             acks.interestOps(interest);
         }
-        long untilNanos = untilDue ? wheel.nextNanos() : wheel.tickEndNanos();
+        long untilNanos = untilDue ? timers.nextNanos() : Timers.tickEndNanos(clock.getAsLong());
         if (untilDue && beating) {
             untilNanos = Math.min(untilNanos, nextBeatNanos);
         }
@@ -406,7 +405,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private void tell(long nowNanos) {
         try {
             boolean beats = beating && nowNanos - nextBeatNanos >= 0;
-            if (beats || wheel.hasFew() || nowNanos - toldNanos >= TELL_NANOS) {
+            if (beats || timers.areFew() || nowNanos - toldNanos >= TELL_NANOS) {
                 toldNanos = nowNanos;
                 heartbeats.tell(listener);
                 probing.tell(listener);

@@ -26,7 +26,7 @@ final class Heartbeats implements MonitorActions {
     private final HostResolver hosts;
     private final LoopMeter meter;
     private final GroupViews groups;
-    private final Wheel wheel;
+    private final Timers timers;
     private final String nodeId;
     private final NodeMonitor monitor;
     private List<Command.Target> suspected = new ArrayList<>();
@@ -40,13 +40,13 @@ final class Heartbeats implements MonitorActions {
         NodeMonitor monitor(MonitorActions actions);
     }
 
-    Heartbeats(Wire wire, GroupViews groups, Wheel wheel, String nodeId, Rules rules) {
+    Heartbeats(Wire wire, GroupViews groups, Timers timers, String nodeId, Rules rules) {
         this.wire = wire;
         this.clock = wire.clock();
         this.hosts = wire.hosts();
         this.meter = wire.meter();
         this.groups = groups;
-        this.wheel = wheel;
+        this.timers = timers;
         this.nodeId = nodeId;
         this.monitor = rules.monitor(this);
     }
@@ -84,7 +84,7 @@ final class Heartbeats implements MonitorActions {
     @Override
     public void ended(MemberWatch watch) {
         PingedMember member = pinged(watch);
-        wheel.cancel(member.timer);
+        timers.cancel(member.timer);
         member.close();
         carriedByTcp -= member.isCarriedByTcp() ? 1 : 0;
         hosts.release(member.place.host());
@@ -170,7 +170,7 @@ final class Heartbeats implements MonitorActions {
 
     @Override
     public void sooner(MemberWatch watch) {
-        wheel.set(pinged(watch).timer, watch.dueNanos());
+        timers.set(pinged(watch).timer, watch.dueNanos());
     }
 
     // ---- reports to others

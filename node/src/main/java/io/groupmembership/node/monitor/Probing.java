@@ -10,10 +10,10 @@ import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.MemberHash;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Probes members on behalf of the nodes that monitor them, at most {@value #MOST} at a time. Further questions get no
@@ -132,13 +132,13 @@ final class Probing {
     }
 
     private final Wire wire;
-    private final Wheel wheel;
-    private final Long2ObjectHashMap<Probed> byIncarnation = new Long2ObjectHashMap<>();
+    private final Timers timers;
+    private final Map<Long, Probed> byIncarnation = new HashMap<>();
     private Map<String, List<PeerMessage.Finding>> findings = new LinkedHashMap<>();
 
-    Probing(Wire wire, Wheel wheel) {
+    Probing(Wire wire, Timers timers) {
         this.wire = wire;
-        this.wheel = wheel;
+        this.timers = timers;
     }
 
     void begin(MonitoredMember member, String asker, long nowNanos) {
@@ -150,12 +150,12 @@ final class Probing {
         }
         Probed probed = new Probed(member, asker, nowNanos);
         byIncarnation.put(member.incarnation(), probed);
-        wheel.set(probed, probed.probe.dueNanos());
+        timers.set(probed, probed.probe.dueNanos());
     }
 
     private void end(Probed probed) {
         byIncarnation.remove(probed.member.incarnation());
-        wheel.cancel(probed);
+        timers.cancel(probed);
         probed.line.close();
         wire.connections().close(probed.connection);
         wire.hosts().release(probed.place.host());

@@ -5,10 +5,10 @@ abstract class Timed {
     /** No next time. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The id of its timer in the wheel; {@value #NO_TIMER} if it has none. */
-    long timerId = NO_TIMER;
+    /** Only {@link Timers} changes these fields, because it sorts by them. */
+    long deadlineNanos = NEVER;
 
-    static final long NO_TIMER = Long.MIN_VALUE;
+    long sequence;
 
     /** Handles the timer, and returns its next time, in nanoseconds of the clock, or {@link #NEVER}. */
     abstract long take(long nowNanos);

@@ -23,7 +23,6 @@ class TheRoomStandsAloneTest {
                         "io.groupmembership.protocol..",
                         "java..",
                         "com.sun.management",
-                        "org.agrona..",
                         "org.jspecify..")
                 .check(monitor);
     }

@@ -1,0 +1,78 @@
+package io.groupmembership.node.monitor;
+
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * The timers of the event loop. Used only on the event loop.
+ *
+ * <p>They are sorted, not kept in a wheel of arrays: all members that a node takes over are due at once, and each slot
+ * of such a wheel would grow to hold them.
+ */
+final class Timers {
+    /** Pings of one tick are sent together, so members wake the loop at most 120 times a second. */
+    static final long TICK_NANOS = 1L << 23;
+
+    /** Most ticks have a timer if there are more. */
+    private static final int FEW = 64;
+
+    private final NavigableSet<Timed> waiting = new TreeSet<>(
+            Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence));
+    private long lastSequence;
+
+    static long tickEndNanos(long nowNanos) {
+        return nowNanos - Math.floorMod(nowNanos, TICK_NANOS) + TICK_NANOS;
+    }
+
+    /** Whether there are so few timers that the loop can sleep until the next one. */
+    boolean areFew() {
+        return waiting.size() <= FEW;
+    }
+
+    /** When the next timer is due, in nanoseconds of the clock; {@link Timed#NEVER} if there is none. */
+    long nextNanos() {
+        return waiting.isEmpty() ? Timed.NEVER : waiting.first().deadlineNanos;
+    }
+
+    /** Sets the next time, replacing any previous one. */
+    void set(Timed timed, long deadlineNanos) {
+        cancel(timed);
+        timed.deadlineNanos = deadlineNanos;
+        timed.sequence = ++lastSequence;
+        waiting.add(timed);
+    }
+
+    void cancel(Timed timed) {
+        if (timed.deadlineNanos != Timed.NEVER) {
+            waiting.remove(timed);
+            timed.deadlineNanos = Timed.NEVER;
+        }
+    }
+
+    /**
+     * Runs the timers that are due.
+     *
+     * @param most the limit on timers to run now; the others run late, in the next pass
+     * @return whether some are left for the next pass
+     */
+    boolean takeTurns(int most, long nowNanos) {
+        for (int done = 0; done < most && nextNanos() <= nowNanos; done++) {
+            run(waiting.removeFirst(), nowNanos);
+        }
+        return nextNanos() <= nowNanos;
+    }
+
+    private void run(Timed timed, long nowNanos) {
+        timed.deadlineNanos = Timed.NEVER;
+        // reschedule even after an exception: an object without a timer would never run again
+        long nextNanos = nowNanos + TICK_NANOS;
+        try {
+            nextNanos = timed.take(nowNanos);
+        } finally {
+            if (nextNanos != Timed.NEVER) {
+                set(timed, Math.max(nowNanos + TICK_NANOS, nextNanos));
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.groupmembership.node.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+
+class TimersTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final Timers timers = new Timers();
+    private final List<String> ran = new ArrayList<>();
+
+    private Timed set(String name, long deadlineNanos, LongSupplier next) {
+        Timed timed = new Timed() {
+            @Override
+            long take(long nowNanos) {
+                ran.add(name);
+                return next.getAsLong();
+            }
+        };
+        timers.set(timed, deadlineNanos);
+        return timed;
+    }
+
+    private Timed once(String name, long deadlineNanos) {
+        return set(name, deadlineNanos, () -> Timed.NEVER);
+    }
+
+    /** All members that a node takes over are due at once. */
+    @Test
+    void timersThatAreDueTogetherNeedLittleMemory() {
+        int count = 10_000;
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        for (int i = 0; i < count; i++) {
+            once("member", SECOND);
+        }
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / count).isBetween(1L, 500L);
+        timers.takeTurns(count, SECOND);
+        assertThat(ran).hasSize(count);
+    }
+
+    @Test
+    void dueTimersRunInOrderAndUpToTheLimit() {
+        once("later", 3 * SECOND);
+        once("second", 2 * SECOND);
+        once("third", 2 * SECOND);
+        once("first", SECOND);
+
+        assertThat(timers.takeTurns(2, 2 * SECOND)).isTrue();
+        assertThat(ran).containsExactly("first", "second");
+        assertThat(timers.takeTurns(2, 2 * SECOND)).isFalse();
+        assertThat(ran).containsExactly("first", "second", "third");
+        assertThat(timers.nextNanos()).isEqualTo(3 * SECOND);
+    }
+
+    @Test
+    void aTimerCanBeMovedOrCancelled() {
+        timers.set(once("moved", SECOND), 2 * SECOND);
+        Timed cancelled = once("cancelled", SECOND);
+        timers.cancel(cancelled);
+        once("kept", SECOND);
+        timers.cancel(cancelled);
+
+        timers.takeTurns(10, 2 * SECOND);
+
+        assertThat(ran).containsExactly("kept", "moved");
+        assertThat(timers.nextNanos()).isEqualTo(Timed.NEVER);
+    }
+
+    @Test
+    void aTimerRunsAtMostOnceInATick() {
+        set("eager", SECOND, () -> 0);
+
+        timers.takeTurns(10, SECOND);
+
+        assertThat(ran).containsExactly("eager");
+        assertThat(timers.nextNanos()).isEqualTo(SECOND + Timers.TICK_NANOS);
+    }
+
+    @Test
+    void aTimerThatFailsRunsAgain() {
+        set("failing", SECOND, () -> {
+            throw new IllegalStateException();
+        });
+
+        assertThatIllegalStateException().isThrownBy(() -> timers.takeTurns(10, SECOND));
+
+        assertThat(timers.nextNanos()).isEqualTo(SECOND + Timers.TICK_NANOS);
+    }
+}
