@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
  * at once, because nobody dies together with them.
  *
  * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So {@value #MANY}
- * or more suspected members wait up to one more interval: until they are as many as the reports have counted, and no
- * new suspicion has arrived in the time in which a lost one is repeated.
+ * or more suspected members wait up to one more interval: until they are as many as the reports have counted, and the
+ * group has been quiet for the time in which a lost suspicion is repeated. Quiet means no new suspicion, and no missing
+ * member. The count alone can be too low: the first member may be suspected before the last one has missed a round.
  *
  * <p>A proposal is repeated if its outcome was not applied and a monitor still reports a member, because proposals may
  * get lost. It is repeated for the whole group, because it may overtake the first one. Not thread-safe.
@@ -65,12 +66,25 @@ public final class Cut {
         }
     }
 
+    /** What the nodes have reported about a group since it was last cut or healthy. */
+    private static final class Reported {
+        private final Map<String, Integer> mostByNode = new HashMap<>();
+        private long lastNanos;
+
+        void add(String nodeId, int members, long nowNanos) {
+            mostByNode.merge(nodeId, members, Math::max);
+            lastNanos = nowNanos;
+        }
+
+        int members() {
+            return mostByNode.values().stream().mapToInt(Integer::intValue).sum();
+        }
+    }
+
     private final ClusterTiming timing;
     private final Map<Long, Held> suspicions = new LinkedHashMap<>();
     private final Map<String, Missing> missing = new HashMap<>();
-
-    /** The highest count that each node has reported since the group was last cut or healthy. */
-    private final Map<GroupKey, Map<String, Integer>> mostMissing = new HashMap<>();
+    private final Map<GroupKey, Reported> reported = new HashMap<>();
 
     public Cut(ClusterTiming timing) {
         this.timing = timing;
@@ -89,15 +103,28 @@ public final class Cut {
 
     /** Records how many members of each group miss their rounds; a monitor reports this with each beat. */
     public void missing(String nodeId, Map<GroupKey, Integer> members, long nowNanos) {
-        missing.put(nodeId, new Missing(members, nowNanos));
-        members.forEach((group, count) ->
-                mostMissing.computeIfAbsent(group, _ -> new HashMap<>()).merge(nodeId, count, Math::max));
+        Missing before = missing.put(nodeId, new Missing(members, nowNanos));
+        if (before != null) {
+            // the last of those may have been suspected just before this report
+            before.members().keySet().forEach(group -> reportedOf(group).add(nodeId, 0, nowNanos));
+        }
+        members.forEach((group, count) -> reportedOf(group).add(nodeId, count, nowNanos));
+    }
+
+    private Reported reportedOf(GroupKey group) {
+        return reported.computeIfAbsent(group, _ -> new Reported());
     }
 
     /** The members to remove now. */
     public List<Target> due(MembershipState state, long nowNanos) {
         suspicions.values().removeIf(held -> !matters(held.target, state));
-        Set<GroupKey> complete = completeGroups(state, nowNanos);
+        Map<GroupKey, Waiting> waiting = waiting(nowNanos);
+        forgetOldReports(waiting.keySet(), nowNanos);
+        Set<GroupKey> complete = waiting.entrySet().stream()
+                .filter(group -> isComplete(group.getKey(), group.getValue(), state, nowNanos))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        reported.keySet().removeAll(complete);
         Set<GroupKey> again = suspicions.values().stream()
                 .filter(held -> held.isDueAgain(nowNanos))
                 .map(held -> held.target.group())
@@ -119,7 +146,7 @@ public final class Cut {
         return held.target.reason() == LeaveReason.CRASHED;
     }
 
-    private Set<GroupKey> completeGroups(MembershipState state, long nowNanos) {
+    private Map<GroupKey, Waiting> waiting(long nowNanos) {
         Map<GroupKey, Waiting> waiting = new HashMap<>();
         for (Held held : suspicions.values()) {
             if (!held.proposed && isCrash(held)) {
@@ -127,30 +154,28 @@ public final class Cut {
                 waiting.merge(held.target.group(), new Waiting(1, nanos, nanos), Waiting::and);
             }
         }
-        forgetOldReports(waiting.keySet(), nowNanos);
-        waiting.entrySet().removeIf(group -> !isComplete(group.getKey(), group.getValue(), state));
-        mostMissing.keySet().removeAll(waiting.keySet());
-        return waiting.keySet();
+        return waiting;
     }
 
     private void forgetOldReports(Set<GroupKey> waiting, long nowNanos) {
         missing.values().removeIf(report -> nowNanos - report.atNanos() >= timing.nodeTimeoutNanos());
         Set<GroupKey> unhealthy = new HashSet<>(waiting);
         missing.values().forEach(report -> unhealthy.addAll(report.members().keySet()));
-        mostMissing.keySet().retainAll(unhealthy);
+        reported.keySet().retainAll(unhealthy);
     }
 
-    private int expected(GroupKey group) {
-        return mostMissing.getOrDefault(group, Map.of()).values().stream()
-                .mapToInt(Integer::intValue)
-                .sum();
+    private boolean mayGrow(GroupKey group, Waiting waiting, long nowNanos) {
+        long quietNanos = AGAIN_NANOS + timing.tickNanos();
+        Reported reports = reported.get(group);
+        return waiting.shortestNanos() < quietNanos
+                || (reports != null
+                        && (waiting.members() < reports.members() || nowNanos - reports.lastNanos < quietNanos));
     }
 
-    private boolean isComplete(GroupKey group, Waiting waiting, MembershipState state) {
+    private boolean isComplete(GroupKey group, Waiting waiting, MembershipState state, long nowNanos) {
         long intervalNanos = state.policy(group).intervalMillis() * 1_000_000L;
         long waitedNanos = waiting.longestNanos() - timing.tickNanos();
-        boolean growing = waiting.shortestNanos() < AGAIN_NANOS + timing.tickNanos();
-        if (waiting.members() >= MANY && (waiting.members() < expected(group) || growing)) {
+        if (waiting.members() >= MANY && mayGrow(group, waiting, nowNanos)) {
             return waitedNanos >= 2 * intervalNanos;
         }
         return waitedNanos >= intervalNanos
