@@ -5,25 +5,38 @@ package io.groupmembership.node.raft;
  * the wait they would just miss the next batch: half of them would always wait for the other half, and the log would
  * have twice as many entries. One or two callers never wait.
  *
+ * <p>A caller can't come back before its answer is written, and reading its next request takes about as long again. On
+ * a node with time to spare that is next to nothing. On a busy one it makes batches larger, which saves processor time.
+ *
  * @param expected the number of queued requests that ends the wait
- * @param untilNanos when it ends otherwise
+ * @param committedNanos when the last batch was committed
+ * @param graceNanos how long the callers themselves may take
+ * @param writingNanos how long it took to write their answers
  */
-record Gathering(int expected, long untilNanos) {
-    static final Gathering NONE = new Gathering(0, 0);
+record Gathering(int expected, long committedNanos, long graceNanos, long writingNanos) {
+    static final Gathering NONE = new Gathering(0, 0, 0, 0);
 
     private static final int FEWEST_CALLERS = 3;
-    private static final long LONGEST_NANOS = 10_000_000;
+    private static final long LONGEST_GRACE_NANOS = 10_000_000;
+    private static final long LONGEST_NANOS = 50_000_000;
 
-    /** If the callers don't come back, the others lose at most half of the time that the last batch took. */
+    /** The wait while the answers are being written. The grace is half of the time that the last batch took. */
     static Gathering after(int answered, int queued, long sentNanos, long nowNanos) {
         int callers = Math.min(answered + queued, GroupCommit.MAX_REQUESTS);
         return callers < FEWEST_CALLERS
                 ? NONE
-                : new Gathering(callers, nowNanos + Math.min((nowNanos - sentNanos) / 2, LONGEST_NANOS));
+                : new Gathering(
+                        callers, nowNanos, Math.min((nowNanos - sentNanos) / 2, LONGEST_GRACE_NANOS), LONGEST_NANOS);
+    }
+
+    /** The wait once all answers are written. */
+    Gathering written(long nowNanos) {
+        return new Gathering(expected, committedNanos, graceNanos, nowNanos - committedNanos);
     }
 
     /** Zero if the batch is due. */
     long leftNanos(int queued, long nowNanos) {
-        return queued >= expected ? 0 : Math.max(0, untilNanos - nowNanos);
+        long waitNanos = Math.min(graceNanos + 2 * writingNanos, LONGEST_NANOS);
+        return queued >= expected ? 0 : Math.max(0, committedNanos + waitNanos - nowNanos);
     }
 }

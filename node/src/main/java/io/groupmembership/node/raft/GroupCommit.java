@@ -9,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * reads that wait when it is sent (Ongaro's dissertation, sections 6.4 and 10.2.2).
  *
  * <p>An idle node sends a request at once. While a batch is in progress the next one fills up, so batches grow with the
- * load: a log entry costs each node dozens of thread switches, whatever its size. It then waits briefly for the callers that were just answered ({@link Gathering}).
+ * load: a log entry costs each node dozens of thread switches, whatever its size. It then waits briefly for the callers
+ * that were just answered ({@link Gathering}).
  *
- * <p>The limits are {@code queueCapacity}
- * requests, as many waiting reads, and one batch in progress of at most {@value #MAX_REQUESTS} requests or
- * {@value #MAX_BYTES} bytes; requests beyond them are refused at once. Every caller gets an answer within the request
- * timeout; requests that are still queued then are never sent.
+ * <p>The limits are {@code queueCapacity} requests, as many waiting reads, and one batch in progress of at most
+ * {@value #MAX_REQUESTS} requests or {@value #MAX_BYTES} bytes; requests beyond them are refused at once. Every caller
+ * gets an answer within the request timeout; requests that are still queued then are never sent.
  *
  * <p>This class is long because the queue, the readers and the batch in progress change together, under one lock.
  */
@@ -65,7 +67,8 @@ final class GroupCommit implements AutoCloseable {
         CompletableFuture<BatchSender.Reply> send(ByteString batch, BooleanSupplier wanted);
     }
 
-    private record Waiting(Request request, CompletableFuture<Result> result, long deadlineNanos, int bytes) {}
+    private record Waiting(
+            Request request, CompletableFuture<Result> result, long deadlineNanos, int bytes, Executor loop) {}
 
     private record Reader(CompletableFuture<Void> done, long deadlineNanos) {}
 
@@ -95,8 +98,12 @@ final class GroupCommit implements AutoCloseable {
 
     CompletableFuture<Result> submit(Request request) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        Waiting waiting =
-                new Waiting(request, result, System.nanoTime() + timeoutNanos, CommandSize.estimate(request.command()));
+        Waiting waiting = new Waiting(
+                request,
+                result,
+                System.nanoTime() + timeoutNanos,
+                CommandSize.estimate(request.command()),
+                EventLoops.current());
         lock.lock();
         try {
             RuntimeException refusal = refusal(queue.size(), "requests");
@@ -232,21 +239,7 @@ final class GroupCommit implements AutoCloseable {
                 .thenCompose(bytes ->
                         sender.send(bytes, () -> System.nanoTime() - content.deadlineNanos < 0 && !closed))
                 .whenComplete((reply, failure) -> {
-                    lock.lock();
-                    try {
-                        underWay = null;
-                        answered++;
-                        long now = System.nanoTime();
-                        answeredNanos += now - sentNanos;
-                        gathering = content.full
-                                ? Gathering.NONE
-                                : Gathering.after(content.requests.size(), queue.size(), sentNanos, now);
-                        if (!queue.isEmpty() || !readers.isEmpty()) {
-                            changed.signal();
-                        }
-                    } finally {
-                        lock.unlock();
-                    }
+                    Gathering next = ended(content, sentNanos);
                     if (failure == null) {
                         complete(content, reply);
                     } else if (BatchSender.causeOf(failure) instanceof IllegalArgumentException refused) {
@@ -256,7 +249,58 @@ final class GroupCommit implements AutoCloseable {
                         content.requests.forEach(GroupCommit::fail);
                         content.readers.forEach(GroupCommit::fail);
                     }
+                    if (!next.equals(Gathering.NONE)) {
+                        whenWritten(content, () -> shorten(next));
+                    }
                 });
+    }
+
+    private Gathering ended(UnderWay content, long sentNanos) {
+        lock.lock();
+        try {
+            underWay = null;
+            answered++;
+            long now = System.nanoTime();
+            answeredNanos += now - sentNanos;
+            gathering = content.full
+                    ? Gathering.NONE
+                    : Gathering.after(content.requests.size(), queue.size(), sentNanos, now);
+            if (!queue.isEmpty() || !readers.isEmpty()) {
+                changed.signal();
+            }
+            return gathering;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Each answer is a task on the event loop of its request. */
+    private static void whenWritten(UnderWay content, Runnable then) {
+        List<Executor> loops =
+                content.requests.stream().map(Waiting::loop).distinct().toList();
+        AtomicInteger left = new AtomicInteger(loops.size() + 1);
+        Runnable countDown = () -> {
+            if (left.decrementAndGet() == 0) {
+                then.run();
+            }
+        };
+        loops.forEach(loop -> EventLoops.afterPendingWork(loop, countDown));
+        // a batch for readers has no requests
+        countDown.run();
+    }
+
+    private void shorten(Gathering begun) {
+        lock.lock();
+        try {
+            if (underWay == null && gathering.equals(begun)) {
+                gathering = begun.written(System.nanoTime());
+                if (!queue.isEmpty()) {
+                    changed.signal();
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Fails with an IllegalArgumentException if nodes could not read the batch. The API's limits prevent that. */

@@ -2,8 +2,6 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.LogPosition;
 import io.groupmembership.membership.ReadQuorum;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -84,7 +82,7 @@ final class ReadRounds {
             }
         }
         // so that reads that arrive together share the round
-        afterThisPass(() -> {
+        EventLoops.afterPendingWork(EventLoops.current(), () -> {
             joined.due = true;
             beginNext();
         });
@@ -109,16 +107,6 @@ final class ReadRounds {
             underWay--;
         }
         beginNext();
-    }
-
-    /** On an event loop, runs a task after the requests that have already arrived there; elsewhere at once. */
-    private static void afterThisPass(Runnable task) {
-        EventExecutor loop = ThreadExecutorMap.currentExecutor();
-        if (loop == null || loop.isShuttingDown()) {
-            task.run();
-        } else {
-            loop.execute(task);
-        }
     }
 
     private final class Round {

@@ -24,7 +24,7 @@ class GatheringTest {
 
     @Test
     void callersThatStayAwayCostHalfOfTheLastBatchsTime() {
-        Gathering gathering = Gathering.after(5, 3, 0, 4 * MILLI);
+        Gathering gathering = Gathering.after(5, 3, 0, 4 * MILLI).written(4 * MILLI);
 
         assertThat(gathering.leftNanos(3, 4 * MILLI)).isEqualTo(2 * MILLI);
         assertThat(gathering.leftNanos(3, 7 * MILLI)).isZero();
@@ -32,7 +32,23 @@ class GatheringTest {
 
     @Test
     void aBatchThatWaitedForAnElectionDelaysTheNextByTenMillisecondsAtMost() {
-        assertThat(Gathering.after(5, 3, -2_000 * MILLI, 0).leftNanos(3, 0)).isEqualTo(10 * MILLI);
+        assertThat(Gathering.after(5, 3, -2_000 * MILLI, 0).written(0).leftNanos(3, 0))
+                .isEqualTo(10 * MILLI);
+    }
+
+    @Test
+    void aBusyNodeAlsoWaitsUntilItHasWrittenTheAnswersAndAsLongAgain() {
+        Gathering gathering = Gathering.after(5, 3, -4 * MILLI, 0).written(6 * MILLI);
+
+        assertThat(gathering.leftNanos(3, 6 * MILLI)).isEqualTo((6 + 2) * MILLI);
+    }
+
+    @Test
+    void slowAnswersDelayABatchByFiftyMillisecondsAtMost() {
+        Gathering writing = Gathering.after(5, 3, -4 * MILLI, 0);
+
+        assertThat(writing.leftNanos(3, 0)).isEqualTo(50 * MILLI);
+        assertThat(writing.written(40 * MILLI).leftNanos(3, 40 * MILLI)).isEqualTo(10 * MILLI);
     }
 
     @Test

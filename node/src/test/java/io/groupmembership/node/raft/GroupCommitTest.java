@@ -11,6 +11,7 @@ import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ResultCodec;
+import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -95,6 +96,31 @@ class GroupCommitTest {
         assertThat(get(result)).isEqualTo(new Result.Written(1, true));
         assertThat(commit.figures().answered()).isEqualTo(1);
         assertThat(commit.figures().answeredNanos()).isPositive();
+    }
+
+    @Test
+    void aBlockedEventLoopDoesNotStopTheRequestsOfOtherThreads() throws Exception {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try {
+            // given
+            loop.execute(() -> {
+                var _ = commit.submit(put(1));
+            });
+            loop.execute(unblocked::join);
+            leader.awaitBatch(0);
+            var _ = commit.submit(put(2));
+            var _ = commit.submit(put(3));
+
+            // when
+            leader.answer(0);
+
+            // then
+            assertThat(leader.awaitBatch(1).requests()).hasSize(2);
+        } finally {
+            unblocked.complete(null);
+            var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        }
     }
 
     @Test

@@ -1,0 +1,28 @@
+package io.groupmembership.node.raft;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Lets requests that keep an event loop busy share a log entry or a round of questions. */
+final class EventLoops {
+    private static final Executor NONE = Runnable::run;
+
+    private EventLoops() {}
+
+    /** The event loop of this thread. For other threads, an executor that runs tasks at once. */
+    static Executor current() {
+        EventExecutor loop = ThreadExecutorMap.currentExecutor();
+        return loop == null ? NONE : loop;
+    }
+
+    /** Runs a task after the work that a loop already has, or at once if the loop has ended. */
+    static void afterPendingWork(Executor loop, Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException _) {
+            task.run();
+        }
+    }
+}
