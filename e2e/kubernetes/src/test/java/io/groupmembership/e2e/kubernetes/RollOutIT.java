@@ -183,7 +183,8 @@ class RollOutIT {
                 operator.memory() >> 20);
         assertThat(groupWrites.lost() || sliceWrites.lost()).isFalse();
         // 1 a second, and 20 of all kinds; and a little, as a watch tells some of them later than others
-        assertThat(mostOfGroup).isLessThanOrEqualTo(12);
+        assertThat(mostOfGroup).isBetween(1, 12);
+        assertThat(sliceWrites.count()).isPositive();
         assertThat(most).isLessThanOrEqualTo(220);
         assertThat(mostEndpoints).hasValueLessThanOrEqualTo(MOST_ENDPOINTS);
         return members;
