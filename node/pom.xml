@@ -6,6 +6,8 @@
   <name>node</name>
   <properties>
     <test.forks>6</test.forks>
+    <!-- the tests of raft mostly wait, and those of api compute: if raft came last, the processors would be idle -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-membership</artifactId></dependency>
