@@ -9,7 +9,8 @@ import io.groupmembership.protocol.lease.GrantedLease;
  * One member in one assignment epoch, as its monitor sees it.
  *
  * <p>The rule. A watch pings as in {@link PingRounds}: at once, so that a new member, or one whose monitor has died,
- * does not have to wait for its lease, and then every interval. The member is suspected when its lease has expired, the
+ * does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so it gets
+ * its first ping in its first round: a thousand joins don't cause a thousand connections at once. The member is suspected when its lease has expired, the
  * last ack is as old as the policy requires, and every round in between was missed.
  *
  * <p>An ack is confirmed at once, if the monitor holds a node lease and has not promised to stop confirming.
@@ -55,9 +56,9 @@ public class MemberWatch {
         this.lease = lease;
         this.begunNanos = nowNanos;
         this.policy = member.policy();
-        this.rounds = new PingRounds(policy, nowNanos, firstNanos);
+        this.dueNanos = hasLease(member) ? nowNanos : firstNanos;
+        this.rounds = new PingRounds(policy, dueNanos, firstNanos);
         setPolicy(policy);
-        this.dueNanos = nowNanos;
         if (member.member().revocation() != null) {
             revoke(member.member().revocation().reason(), nowNanos);
         }
@@ -186,6 +187,10 @@ public class MemberWatch {
 
     /** Whether the member itself knows when its lease is over. */
     boolean hasLease() {
+        return hasLease(member);
+    }
+
+    private static boolean hasLease(MonitoredMember member) {
         return member.mode() == HeartbeatMode.UDP;
     }
 

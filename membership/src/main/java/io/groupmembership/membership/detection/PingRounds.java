@@ -5,7 +5,7 @@ import io.groupmembership.membership.GroupPolicy;
 /**
  * Decides when a member is pinged, and which rounds it has missed.
  *
- * <p>The rule. The first ping is sent at once, and repeated after each fifth of the interval until it is acked or the
+ * <p>The rule. The first ping is repeated after each fifth of the interval until it is acked or the
  * first round begins. From then on, a round begins every interval: a ping, repeated up to three times, a fifth of the
  * interval apart, until one is acked. The round is missed if none was acked by the end of the fourth fifth. It proves
  * silence only if the monitor was on time throughout and had read all incoming data. A round does not count if hardly
@@ -39,12 +39,15 @@ final class PingRounds {
     private int missed;
     private int proven;
 
-    /** @param firstNanos the start of the first round */
-    PingRounds(GroupPolicy policy, long nowNanos, long firstNanos) {
+    /**
+     * @param greetingNanos the time of the first ping
+     * @param firstNanos the start of the first round, which is not earlier
+     */
+    PingRounds(GroupPolicy policy, long greetingNanos, long firstNanos) {
         this.periodNanos = Long.MAX_VALUE;
         setPolicy(policy);
         this.roundNanos = firstNanos;
-        this.stepNanos = nowNanos;
+        this.stepNanos = greetingNanos;
     }
 
     void setPolicy(GroupPolicy policy) {

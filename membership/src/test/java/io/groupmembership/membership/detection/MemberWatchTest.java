@@ -20,13 +20,14 @@ class MemberWatchTest {
     private static final long SECOND = 1_000_000_000;
     private static final GroupPolicy POLICY = new GroupPolicy(5_000, 3, 1_000);
 
-    private final MemberWatch watch = new MemberWatch(member(), new GrantedLease(), 0, 2 * SECOND);
+    private MemberWatch watch = watch(HeartbeatMode.UDP, Optional.of(new UUID(0, 1)));
     private long acks;
 
-    private static MonitoredMember member() {
-        MemberSpec spec = MemberSpec.of("a", "h:1", HeartbeatMode.UDP, "h:1", Optional.of(new UUID(0, 1)), Map.of());
+    private static MemberWatch watch(HeartbeatMode mode, Optional<UUID> instance) {
+        MemberSpec spec = MemberSpec.of("a", "h:1", mode, "h:1", instance, Map.of());
         Member member = new Member(spec, 17, 1, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null);
-        return new MonitoredMember(new GroupKey("default", "payments"), member, POLICY, 0);
+        MonitoredMember monitored = new MonitoredMember(new GroupKey("default", "payments"), member, POLICY, 0);
+        return new MemberWatch(monitored, new GrantedLease(), 0, 2 * SECOND);
     }
 
     /** The seconds at which it pings, until then; each ping is acked at once. */
@@ -51,6 +52,14 @@ class MemberWatchTest {
     @Test
     void itPingsAtOnceAndThenEveryInterval() {
         assertThat(pingsUntil(20)).containsExactly(0L, 2L, 7L, 12L, 17L);
+    }
+
+    @Test
+    void aMemberWithoutAnAgentGetsItsFirstPingInItsFirstRound() {
+        watch = watch(HeartbeatMode.TCP, Optional.empty());
+
+        assertThat(watch.turn(0, false)).isZero();
+        assertThat(pingsUntil(20)).containsExactly(2L, 7L, 12L, 17L);
     }
 
     @Test
