@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -164,13 +163,12 @@ final class BatchSender implements AutoCloseable {
                 .build();
         try {
             if (leader.equals(division.getId())) {
-                // RaftServer has the same method, but runs it on another thread and waits for that
-                return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
+                return DirectRequests.submit(division.getRaftServer(), request);
             }
             client.getClientRpc()
                     .addRaftPeers(List.copyOf(division.getRaftConf().getAllPeers()));
             return client.getClientRpc().sendRequestAsyncUnordered(request);
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

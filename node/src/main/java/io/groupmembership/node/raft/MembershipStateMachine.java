@@ -70,6 +70,7 @@ final class MembershipStateMachine extends BaseStateMachine {
     private final Events events;
     private final LongSupplier clockMillis;
     private final Snapshots storage = new Snapshots();
+    private final Urgency urgency = new Urgency(System.nanoTime());
     private volatile @Nullable RaftWrites writes;
     private long bytesSinceSnapshot;
     private long snapshotFailedAt = Long.MIN_VALUE;
@@ -101,6 +102,10 @@ final class MembershipStateMachine extends BaseStateMachine {
         this.holder = holder;
         this.events = events;
         this.clockMillis = clockMillis;
+    }
+
+    static Urgency urgencyOf(RaftServer.Division division) {
+        return ((MembershipStateMachine) division.getStateMachine()).urgency;
     }
 
     // ---- lifecycle
@@ -155,9 +160,9 @@ final class MembershipStateMachine extends BaseStateMachine {
                 .setServerRole(RaftPeerRole.LEADER)
                 .setLogData(stamped);
         try {
-            return transaction
-                    .setStateMachineContext(EntryCodec.decode(stamped.toByteArray()))
-                    .build();
+            Entry entry = EntryCodec.decode(stamped.toByteArray());
+            urgency.appending(entry.batch(), System.nanoTime());
+            return transaction.setStateMachineContext(entry).build();
         } catch (CorruptDataException e) {
             TransactionContext refused = transaction.build();
             refused.setException(new IOException("not a batch: " + e.getMessage()));

@@ -87,6 +87,7 @@ final class PeerQuestions implements AutoCloseable {
         public void onNext(byte[] group) {
             try {
                 RaftServer.Division division = server.getDivision(RaftGroupId.valueOf(ByteString.copyFrom(group)));
+                MembershipStateMachine.urgencyOf(division).raise(System.nanoTime());
                 answers.onNext(DivisionView.position(division).encode());
             } catch (IOException | RuntimeException e) {
                 answers.onError(Status.UNAVAILABLE

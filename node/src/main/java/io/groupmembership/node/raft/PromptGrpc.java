@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In Ratis 3.3.0, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
  * a follower would therefore see a change, and serve a read, up to half an election timeout late. (Ratis's appenders do
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
- * busy is lost.)
+ * busy is lost.) Commits without {@link Urgency} wait a few milliseconds for the next entry.
  *
  * <p>It also flushes data to the disk before others rely on it ({@link ForcedReplies}), and replaces dead connections
  * ({@link Unanswered}).
@@ -64,7 +65,7 @@ public final class PromptGrpc implements RpcType {
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
             replies.of(server);
-            return new PeerRpc((GrpcServicesImpl) super.newRaftServerRpc(server), replies);
+            return new PeerRpc((GrpcServicesImpl) super.newRaftServerRpc(DirectRequests.of(server)), replies);
         }
 
         @Override
@@ -83,7 +84,13 @@ public final class PromptGrpc implements RpcType {
         /** The longest that an entry waits for the answer to earlier ones: other nodes may be far away. */
         private static final long GATHERING_MILLIS = 5;
 
+        /** How long after an entry was sent the news of its commit may wait for the next one. */
+        private static final long QUIET_MILLIS = 5;
+
         private final AwaitForSignal signal;
+        private final Urgency urgency;
+        /** Only the appender's thread changes this. It looks for work once more after it has cleared it. */
+        private volatile boolean quiet;
         /** Used by the appender's thread only. */
         private long lastCommitSent = -1;
         /** Used by the appender's thread only. */
@@ -92,6 +99,30 @@ public final class PromptGrpc implements RpcType {
         private Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
             super(server, state, follower);
             signal = new RememberedSignal(follower.getName());
+            urgency = MembershipStateMachine.urgencyOf(server);
+        }
+
+        @Override
+        public void run() throws IOException {
+            Runnable wake = signal::signal;
+            urgency.addListener(wake);
+            try {
+                super.run();
+            } finally {
+                urgency.removeListener(wake);
+            }
+        }
+
+        /** Ratis calls this for each entry, answer and commit. */
+        @Override
+        public void notifyLogAppender() {
+            if (!isQuiet() || shouldSendAppendEntries()) {
+                signal.signal();
+            }
+        }
+
+        private boolean isQuiet() {
+            return quiet && !urgency.isUrgent(System.nanoTime());
         }
 
         private PeerRpc peers() {
@@ -121,10 +152,14 @@ public final class PromptGrpc implements RpcType {
                 return null;
             }
             if (heartbeat || shouldSendAppendEntries()) {
-                return super.newAppendEntriesRequest(callId, heartbeat);
+                AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+                if (request != null && request.getEntriesCount() > 0) {
+                    quiet = !urgency.isUrgent(System.nanoTime());
+                }
+                return request;
             }
             long commitIndex = getRaftLog().getLastCommittedIndex();
-            if (commitIndex == lastCommitSent || hasUncommitted() || hasPendingDataRequests()) {
+            if (commitIndex == lastCommitSent || isQuiet() || hasUncommitted() || hasPendingDataRequests()) {
                 return null;
             }
             lastCommitSent = commitIndex;
@@ -134,7 +169,13 @@ public final class PromptGrpc implements RpcType {
         @Override
         public long getWaitTimeMs() {
             long gathering = gatheringMillis();
-            return gathering > 0 ? gathering : super.getWaitTimeMs();
+            long millis = gathering > 0 ? gathering : super.getWaitTimeMs();
+            if (!quiet) {
+                return millis;
+            }
+            long left = QUIET_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
+            quiet = left > 0;
+            return Math.min(millis, left);
         }
 
         /**

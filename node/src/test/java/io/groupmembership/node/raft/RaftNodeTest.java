@@ -275,6 +275,24 @@ class RaftNodeTest {
     }
 
     @Test
+    void aFollowerSeesAWrittenKeyWithoutAHeartbeatThoughNobodyAsksForIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3, Duration.ofSeconds(3)).startAll()) {
+            RaftNode leader = cluster.node(cluster.leader());
+            RaftNode follower = cluster.node(cluster.follower());
+            // heartbeats come every 1.5 s, so they could bring only a few of these in time
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+            for (int i = 0; i < 50; i++) {
+                String key = "default/" + i;
+                await(leader.submit(put(key, "value")));
+                Awaitility.await()
+                        .pollInterval(Duration.ofMillis(2))
+                        .atMost(Duration.ofNanos(deadlineNanos - System.nanoTime()))
+                        .until(() -> follower.read(state -> state.kv(key)).isPresent());
+            }
+        }
+    }
+
+    @Test
     void moreRequestsThanTheQueueHoldsAreRefusedAtOnce() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {
             // one of three: no leader, so nothing leaves the queue but the batches that wait for one

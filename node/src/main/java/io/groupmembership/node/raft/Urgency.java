@@ -1,0 +1,57 @@
+package io.groupmembership.node.raft;
+
+import io.groupmembership.membership.Batch;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Request;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Whether a leader must tell its followers of commits at once. Watchers and monitors wait for every change of a group.
+ * But only readers wait for a change of a key, and they ask the leader first. So while only keys are written and nobody
+ * reads, the news of a commit can travel with the next entry, which saves half of the messages. Thread-safe.
+ */
+final class Urgency {
+    /** Longer than most commits take, and much shorter than the time between two ticks. */
+    static final long LASTS_NANOS = 20_000_000;
+
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile long untilNanos;
+
+    Urgency(long nowNanos) {
+        untilNanos = nowNanos;
+    }
+
+    /** The listener runs when commits become urgent, and must return at once. */
+    void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    boolean isUrgent(long nowNanos) {
+        return nowNanos - untilNanos < 0;
+    }
+
+    /** A batch without requests is a barrier for reads. */
+    void appending(Batch batch, long nowNanos) {
+        if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(Urgency::changesKey)) {
+            raise(nowNanos);
+        }
+    }
+
+    private static boolean changesKey(Request request) {
+        return request.command() instanceof Command.KvPut || request.command() instanceof Command.KvDelete;
+    }
+
+    /** Somebody is about to wait for a commit. */
+    void raise(long nowNanos) {
+        boolean was = isUrgent(nowNanos);
+        untilNanos = nowNanos + LASTS_NANOS;
+        if (!was) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.groupmembership.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Batch;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.Request;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class UrgencyTest {
+    private static final Command PUT = new Command.KvPut("default/a", new byte[1], new KvCondition.Always());
+    private static final Command DELETE = new Command.KvDelete("default/a", new KvCondition.Always());
+    private static final Command LEAVE = new Command.Leave(new GroupKey("default", "web"), "a", OptionalLong.empty());
+
+    private final Urgency urgency = new Urgency(0);
+
+    private void append(Command... commands) {
+        urgency.appending(
+                new Batch(
+                        1,
+                        1,
+                        1,
+                        Stream.of(commands)
+                                .map(each -> new Request(Optional.empty(), each))
+                                .toList()),
+                0);
+    }
+
+    @Test
+    void changesOfKeysAreNotUrgent() {
+        append(PUT, DELETE);
+
+        assertThat(urgency.isUrgent(0)).isFalse();
+    }
+
+    @Test
+    void aChangeOfAGroupAmongThemIsUrgentForAWhile() {
+        append(PUT, LEAVE, DELETE);
+
+        assertThat(urgency.isUrgent(Urgency.LASTS_NANOS - 1)).isTrue();
+        assertThat(urgency.isUrgent(Urgency.LASTS_NANOS)).isFalse();
+    }
+
+    @Test
+    void aBarrierIsUrgent() {
+        append();
+
+        assertThat(urgency.isUrgent(0)).isTrue();
+    }
+
+    @Test
+    void listenersHearOnlyOfTheFirstOfManyReaders() {
+        AtomicInteger heard = new AtomicInteger();
+        Runnable listener = heard::incrementAndGet;
+        urgency.addListener(listener);
+
+        urgency.raise(0);
+        urgency.raise(1);
+        assertThat(heard).hasValue(1);
+
+        urgency.raise(1 + Urgency.LASTS_NANOS);
+        assertThat(heard).hasValue(2);
+
+        urgency.removeListener(listener);
+        urgency.raise(10 * Urgency.LASTS_NANOS);
+        assertThat(heard).hasValue(2);
+    }
+}
