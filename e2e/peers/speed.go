@@ -69,7 +69,7 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 		}
 	}
 	fmt.Println("CPU: of all three nodes, for one operation. ÷: divided by this line's, the median of all rounds.")
-	return compareBatches(builds, with.rounds)
+	return compareBatches(builds, with)
 }
 
 func measureStart(of cluster) error {
@@ -137,24 +137,32 @@ func takeTurns(work load, clusters []cluster, with settings) error {
 	return nil
 }
 
-// compareBatches uses gm bench, which answers the heartbeats of the members that it joins.
-func compareBatches(builds []*gmCluster, rounds int) error {
+// compareBatches uses gm bench, which answers the heartbeats of the members that it joins. All builds get the first one's.
+func compareBatches(builds []*gmCluster, with settings) error {
 	fmt.Println("\njoins a second, 64 in each request, by 16 clients")
 	rates := make([][]float64, len(builds))
-	for range rounds {
+	// no earlier load had batches or agents, so the first rounds only warm up the nodes
+	const warming = 2
+	for round := range warming + with.rounds {
 		for i, each := range builds {
-			var report struct{ Results [3]struct{ PerSecond float64 } }
-			tool, err := each.bench(&report, "joins", "--clients=1", "--batches=64,64", "--warm-up=0", "--seconds=2")
+			var report struct {
+				Results [3]struct{ PerSecond float64 }
+			}
+			measured := *each
+			measured.launcher = with.gm
+			tool, err := measured.bench(&report, "joins", "--clients=1", "--batches=64,64", "--warm-up=0", "--seconds=2")
 			if err != nil {
 				return err
 			}
 			tool.stop()
-			// the single joins and the first batches warm up the tool
-			rates[i] = append(rates[i], report.Results[2].PerSecond)
+			if round >= warming {
+				// the single joins and the first batches warm up the tool
+				rates[i] = append(rates[i], report.Results[2].PerSecond)
+			}
 		}
 	}
 	for i, each := range builds {
-		fmt.Printf("  %-10s %7.0f\n", each.name(), median(rounds, func(round int) float64 { return rates[i][round] }))
+		fmt.Printf("  %-10s %7.0f\n", each.name(), median(with.rounds, func(round int) float64 { return rates[i][round] }))
 	}
 	return nil
 }

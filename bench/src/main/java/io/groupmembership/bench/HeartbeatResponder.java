@@ -11,7 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +23,18 @@ import org.jspecify.annotations.Nullable;
  * an authentic seal. It has no lease of its own, so it needs neither confirmations nor the order of pings.
  */
 final class HeartbeatResponder implements AutoCloseable {
+    /** Waking up for each ping would take processor time from the nodes, which real members on other machines don't. */
+    private static final long GATHERING_NANOS = 1_000_000;
+
     private final DatagramChannel channel;
+    private final Selector selector = Selector.open();
     private final MemberKeys keys = new MemberKeys();
 
     HeartbeatResponder() throws IOException {
         channel = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         // one socket stands for all members, and must not drop a burst of their pings
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 4 * 1024 * 1024);
+        channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
         Thread.ofPlatform().daemon().name("heartbeats").start(this::answer);
     }
 
@@ -48,14 +57,19 @@ final class HeartbeatResponder implements AutoCloseable {
         while (true) {
             try {
                 SocketAddress node = channel.receive(asked.toReceive());
+                if (node == null) {
+                    LockSupport.parkNanos(GATHERING_NANOS);
+                    selector.select(_ -> {});
+                    continue;
+                }
                 HeartbeatKey key = keyOf(asked);
-                if (node != null && key != null && seal.isAuthentic(asked, key)) {
+                if (key != null && seal.isAuthentic(asked, key)) {
                     answers++;
                     answer.beAnswerTo(asked, answers, clock.nanos());
                     seal.seal(answer, key);
                     channel.send(answer.toSend(), node);
                 }
-            } catch (ClosedChannelException e) {
+            } catch (ClosedChannelException | ClosedSelectorException e) {
                 return;
             } catch (IOException e) {
                 // treat it as a lost datagram
@@ -74,6 +88,7 @@ final class HeartbeatResponder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        selector.close();
         channel.close();
     }
 }
