@@ -181,11 +181,15 @@ public final class MemberSpec {
     }
 
     public Map<String, String> metadata() {
+        return readMetadata(metadataReader());
+    }
+
+    private WireReader metadataReader() {
         WireReader in = memberIdReader();
         for (int i = 0; i < 3; i++) {
             in.skipBytes(TEXT_BYTES);
         }
-        return readMetadata(in);
+        return in;
     }
 
     static Map<String, String> readMetadata(WireReader in) {
@@ -212,7 +216,11 @@ public final class MemberSpec {
 
     /** Whether both specs are equal except for their metadata. */
     public boolean isSamePlace(MemberSpec other) {
-        return withMetadata(Map.of()).equals(other.withMetadata(Map.of()));
+        return Arrays.equals(packed, 0, metadataStart(), other.packed, 0, other.metadataStart());
+    }
+
+    private int metadataStart() {
+        return metadataReader().position();
     }
 
     static byte[] idBytes(String memberId) {

@@ -102,6 +102,11 @@ final class WireReader {
         return new String(getBytes(mostBytes), StandardCharsets.UTF_8);
     }
 
+    /** How many bytes of an array were read. */
+    int position() {
+        return position;
+    }
+
     /** Whether all bytes have been read. */
     boolean atEnd() {
         return position == limit && (stream == null || !refill());

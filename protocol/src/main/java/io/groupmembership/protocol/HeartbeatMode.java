@@ -12,9 +12,11 @@ public enum HeartbeatMode {
     /** The member answers a GET request with a status of 200 to 399. */
     HTTP;
 
+    private final String word = name().toLowerCase(Locale.ROOT);
+
     /** The word for it in the API: udp, tcp or http. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return word;
     }
 
     public static Optional<HeartbeatMode> ofWord(String word) {

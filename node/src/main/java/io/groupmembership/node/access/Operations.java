@@ -117,6 +117,12 @@ public final class Operations {
         if (many ? segments.size() < template.size() : segments.size() != template.size()) {
             return Optional.empty();
         }
+        // backwards, because most paths begin alike
+        for (int i = template.size() - 1; i >= 0; i--) {
+            if (!template.get(i).startsWith("{") && !template.get(i).equals(segments.get(i))) {
+                return Optional.empty();
+            }
+        }
         Map<String, String> parameters = new HashMap<>();
         for (int i = 0; i < template.size(); i++) {
             String part = template.get(i);
@@ -125,8 +131,6 @@ public final class Operations {
                         part.substring(1, part.length() - 2), String.join("/", segments.subList(i, segments.size())));
             } else if (part.startsWith("{")) {
                 parameters.put(part.substring(1, part.length() - 1), segments.get(i));
-            } else if (!part.equals(segments.get(i))) {
-                return Optional.empty();
             }
         }
         return Optional.of(parameters);

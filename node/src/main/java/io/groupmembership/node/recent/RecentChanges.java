@@ -13,12 +13,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * The latest {@value #MOST} changes of all groups with their times. The replicated history has no times: this node
@@ -47,13 +47,6 @@ public class RecentChanges implements StateListener {
         static Change of(ViewChange change, OptionalLong atMillis) {
             Map<LeaveReason, Integer> left = new EnumMap<>(LeaveReason.class);
             change.left().forEach(gone -> left.merge(gone.reason(), 1, Integer::sum));
-            List<Member> members = Stream.of(
-                            change.left().stream().map(ViewChange.Left::member).toList(),
-                            change.joined(),
-                            change.amended())
-                    .filter(some -> !some.isEmpty())
-                    .findFirst()
-                    .orElse(List.of());
             return new Change(
                     change.group(),
                     change.view(),
@@ -61,7 +54,20 @@ public class RecentChanges implements StateListener {
                     change.leader(),
                     change.joined().size(),
                     left,
-                    members.stream().limit(NAMED).map(Member::memberId).toList());
+                    named(change));
+        }
+
+        private static List<String> named(ViewChange change) {
+            List<Member> others = change.joined().isEmpty() ? change.amended() : change.joined();
+            int count = change.left().isEmpty() ? others.size() : change.left().size();
+            String[] names = new String[Math.min(count, NAMED)];
+            Arrays.setAll(
+                    names,
+                    i -> (change.left().isEmpty()
+                                    ? others.get(i)
+                                    : change.left().get(i).member())
+                            .memberId());
+            return List.of(names);
         }
     }
 
