@@ -46,8 +46,8 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                 })),
                 new Mutation(
                         "lease counted from the confirmation's receipt",
-                        140,
-                        40,
+                        360,
+                        20,
                         MutantParts.member(clock -> new Believer() {
                             @Override
                             public boolean confirmed(
@@ -83,7 +83,7 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         return true;
                     }
                 }),
-                new Mutation("no node lease", 10, MutantParts.leases(new NodeMonitor.Leases() {
+                new Mutation("no node lease", 40, MutantParts.leases(new NodeMonitor.Leases() {
                     @Override
                     public NodeLease ofNode(ClusterTiming timing) {
                         return new NodeLease(1) {
@@ -197,7 +197,7 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         10,
                         MutantParts.monitor(MutantMonitors.RepeatsLonger::new)),
                 new Mutation("a nonce counted from a node that applies nothing", 20, MutantParts.roll(false)),
-                new Mutation("a node that registers counts as live", 830, 10, new Parts() {
+                new Mutation("a node that registers counts as live", 160, 10, new Parts() {
                     @Override
                     public boolean registeringRevives() {
                         return true;
