@@ -70,7 +70,8 @@ class RaftWritesTest {
     /** Ratis would call System.exit, which never returns while Quarkus starts. */
     @Test
     void aPortThatIsTakenEndsTheNodeAndIsNamed() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 1);
+        // one of three: the half-started server can't be stopped, and must not elect itself and write to the directory
+        try (TestCluster cluster = new TestCluster(directory, 3);
                 ServerSocket other =
                         new ServerSocket(cluster.member("node-1").clientPort(), 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> cluster.start("node-1"))
