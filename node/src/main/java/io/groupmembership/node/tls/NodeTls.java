@@ -82,7 +82,8 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
 
     private void apply(HttpServerOptions options, ClientAuth clientAuth, Set<String> callers) {
         reloading.ifPresent(tls -> options.setSsl(true)
-                .setSslEngineOptions(new JdkSSLEngineOptions())
+                // otherwise each record gets a new buffer
+                .setSslEngineOptions(new JdkSSLEngineOptions().setPooledHeapBuffers(true))
                 .setEnabledSecureTransportProtocols(Set.of(ReloadingTls.PROTOCOL))
                 .setKeyCertOptions(KeyCertOptions.wrap(tls.keyManager()))
                 .setTrustOptions(TrustOptions.wrap(tls.trustManager(callers)))
