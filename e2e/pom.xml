@@ -53,6 +53,8 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
+          <!-- short classes come last, so that both processes end at about the same time -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <gm.home>${project.basedir}/..</gm.home>
           </systemPropertyVariables>

@@ -5,7 +5,7 @@
   <artifactId>groupmembership-e2e-kubernetes</artifactId>
   <name>e2e kubernetes</name>
   <properties>
-    <!-- classes that run side by side, on one Kubernetes; on two cores, three at a time take longer -->
+    <!-- classes that run side by side, each process on a Kubernetes of its own; on two cores, three at a time take longer -->
     <it.forks>2</it.forks>
   </properties>
   <dependencies>
@@ -37,13 +37,17 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <systemPropertyVariables><gm.home>${project.basedir}/../..</gm.home></systemPropertyVariables>
+          <!-- the longest classes come first, so that both processes end at about the same time -->
+          <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <gm.home>${project.basedir}/../..</gm.home>
+            <gm.fork>${surefire.forkNumber}</gm.fork>
+          </systemPropertyVariables>
           <environmentVariables>
             <!-- nodes that live for minutes: the second compiler would take a third of their processor time -->
             <GM_NODE_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</GM_NODE_JAVA_OPTIONS>
             <!-- its own images can't be pulled everywhere; what the tests start ends with them -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <TESTCONTAINERS_REUSE_ENABLE>true</TESTCONTAINERS_REUSE_ENABLE>
             <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
             <!-- else it looks for the engine's address by a container of an image that it pulls -->
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
@@ -52,4 +56,12 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- there is only one Kubernetes, and some classes stop its operator -->
+      <id>given-kubernetes</id>
+      <activation><property><name>env.KUBECONFIG</name></property></activation>
+      <properties><it.forks>1</it.forks></properties>
+    </profile>
+  </profiles>
 </project>

@@ -23,8 +23,7 @@ class CorrectionsIT {
 
     @Test
     void volumesThatCantGrowYet() {
-        try (var _ = SharedServer.needOperator();
-                Namespace namespace = new Namespace("growth")) {
+        try (Namespace namespace = new Namespace("growth")) {
             namespace.apply(Manifests.cluster("demo", 1));
             namespace.awaitReady("demo", 1);
 
@@ -45,8 +44,7 @@ class CorrectionsIT {
     }
 
     private static void isCorrected(String mistake, String obstacle, String correction) {
-        try (var _ = SharedServer.needOperator();
-                Namespace namespace = new Namespace("corrections")) {
+        try (Namespace namespace = new Namespace("corrections")) {
             namespace.apply(Manifests.cluster("demo", 1, mistake));
             namespace.await(
                     "the status names the obstacle",

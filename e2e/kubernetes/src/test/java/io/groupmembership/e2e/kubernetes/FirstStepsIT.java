@@ -28,7 +28,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FirstStepsIT {
     private final Namespace namespace = new Namespace("first-steps");
-    private final SharedServer.Hold operator = SharedServer.needOperator();
 
     /** Each test needs all of this if it runs a second time, alone. */
     @BeforeAll
@@ -43,10 +42,7 @@ class FirstStepsIT {
 
     @AfterAll
     void close() {
-        // its clusters end by the operator
-        try (operator) {
-            namespace.close();
-        }
+        namespace.close();
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.groupmembership.e2e.kubernetes;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.groupmembership.e2e.kubernetes.SharedServer.Server;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +16,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -25,8 +23,8 @@ import org.testcontainers.k3s.K3sContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A Kubernetes with everything installed. The tests of one run share one: K3s in a container ({@link SharedServer}), or
- * the one that {@code KUBECONFIG} names. A test that harms machines has one of its own.
+ * A Kubernetes with everything installed: the one that {@code KUBECONFIG} names, or else K3s in a container for each test
+ * process. Only one class uses it at a time, and may stop its operator. A test that harms machines starts another.
  *
  * <p>The image is {@code GM_KUBERNETES_IMAGE}, or else the one that e2e/kubernetes builds where no image can be pulled.
  */
@@ -80,32 +78,6 @@ final class Kubernetes {
         return shared.get();
     }
 
-    /** What a test uses alone, until it is closed. */
-    interface Own extends AutoCloseable {
-        @Override
-        void close();
-    }
-
-    /**
-     * Lets {@link #get} return a Kubernetes of this test's own, whose operator the test can stop for minutes. If
-     * {@code KUBECONFIG} names the one to use, all others wait instead.
-     */
-    static synchronized Own useOwn() {
-        if (given("KUBECONFIG").isPresent()) {
-            return SharedServer.harmOperator()::close;
-        }
-        Optional<Kubernetes> before = shared;
-        K3sContainer server = newServer();
-        server.start();
-        shared = Optional.of(install(server));
-        return () -> {
-            synchronized (Kubernetes.class) {
-                shared = before;
-            }
-            server.stop();
-        };
-    }
-
     private static Kubernetes start() {
         Optional<String> existing = given("KUBECONFIG");
         if (existing.isPresent()) {
@@ -113,23 +85,9 @@ final class Kubernetes {
                     Optional.empty(),
                     Config.fromKubeconfig(Path.of(existing.get()).toFile()));
         }
-        Server server = SharedServer.join(Kubernetes::startServer);
-        return new Kubernetes(Optional.of(server), Config.fromKubeconfig(server.kubeconfig()));
-    }
-
-    private static Server startServer() {
-        // Testcontainers removes what a process has started as soon as that process ends, except what is to be reused;
-        // by the name of the run, no other run reuses it
-        K3sContainer server =
-                newServer().withReuse(true).withEnv("RUN", UUID.randomUUID().toString());
-        server.start();
-        try {
-            run(COMMAND_LIMIT, CLUSTER, "install", server.getContainerId());
-        } catch (IllegalStateException e) {
-            server.stop();
-            throw e;
-        }
-        return new Server(server.getContainerId(), server.getKubeConfigYaml());
+        K3sContainer server = newServer();
+        Server.startForThisProcess(server);
+        return install(server);
     }
 
     /** A server for the test's own use; it is not started. */
@@ -146,7 +104,7 @@ final class Kubernetes {
 
     /** Installs into a server of the test's own and machines besides, which get none of what is installed to run. */
     static Kubernetes install(K3sContainer server, Machine... machines) {
-        Server started = new Server(server.getContainerId(), server.getKubeConfigYaml());
+        Server started = Server.of(server);
         Kubernetes kubernetes = new Kubernetes(Optional.of(started), Config.fromKubeconfig(started.kubeconfig()));
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("cordon", machine.name()));
         List<String> install = new ArrayList<>(List.of(CLUSTER, "install", server.getContainerId()));

@@ -26,7 +26,6 @@ class MemberRunsIT {
     private static final String GROUP = "payments";
 
     private final Namespace namespace = new Namespace("member-runs");
-    private SharedServer.Hold operator = SharedServer.needOperator();
 
     /** First those that do not run, so that each of them would lead if it were a member. */
     @BeforeAll
@@ -55,10 +54,8 @@ class MemberRunsIT {
 
     @AfterAll
     void close() {
-        SharedServer.Hold hold = operator;
-        try (hold) {
-            namespace.close();
-        }
+        SystemDeployment.operator().scale(2);
+        namespace.close();
     }
 
     @Test
@@ -141,7 +138,6 @@ class MemberRunsIT {
     @Test
     @Order(5)
     void anApplicationThatWasStartedAgainWhileTheOperatorWasAwayIsAnotherMember() {
-        operator = SharedServer.harmOperator();
         String pod = shops().getFirst();
         long before = incarnation(pod).orElseThrow();
         SystemDeployment.operator().scale(0);

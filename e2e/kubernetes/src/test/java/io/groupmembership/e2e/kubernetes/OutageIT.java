@@ -26,8 +26,6 @@ class OutageIT {
     private static final Duration OUTAGE = Duration.ofSeconds(45);
 
     private static final String GROUP = "payments";
-    // first, as the others use it
-    private final Kubernetes.Own own = Kubernetes.useOwn();
     private final SystemDeployment operator = SystemDeployment.operator();
     private final SystemDeployment webhook = SystemDeployment.webhook();
 
@@ -47,11 +45,9 @@ class OutageIT {
 
     @AfterAll
     void close() {
-        try (own) {
-            webhook.scale(2);
-            operator.scale(2);
-            namespace.close();
-        }
+        webhook.scale(2);
+        operator.scale(2);
+        namespace.close();
     }
 
     @Test

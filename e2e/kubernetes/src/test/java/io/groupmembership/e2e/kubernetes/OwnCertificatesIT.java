@@ -21,8 +21,7 @@ class OwnCertificatesIT {
     void theNodesServeWhatIsInTheSecretAndWhatItBecomes() throws Exception {
         Workstation workstation = Workstation.of(Kubernetes.get(), directory);
         Path certificates = directory.resolve("certs");
-        try (var _ = SharedServer.needOperator();
-                Namespace namespace = new Namespace("own-certificates")) {
+        try (Namespace namespace = new Namespace("own-certificates")) {
             String host = ".own-certificates.svc";
             workstation.gm(
                     "certs",

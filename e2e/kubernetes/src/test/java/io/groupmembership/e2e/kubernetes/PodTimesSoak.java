@@ -39,7 +39,6 @@ class PodTimesSoak {
             Pattern.compile("(?m)^apiserver_request_total\\{[^}]*resource=\"pods\"[^}]*verb=\"GET\"[^}]*} (\\S+)$");
 
     private final Namespace namespace = new Namespace("pod-times");
-    private final SharedServer.Hold operator = SharedServer.needOperator();
     private NodeApi node;
 
     @BeforeAll
@@ -51,9 +50,7 @@ class PodTimesSoak {
 
     @AfterAll
     void close() {
-        try (operator) {
-            namespace.close();
-        }
+        namespace.close();
     }
 
     /** Of this machine, which its containers share. */

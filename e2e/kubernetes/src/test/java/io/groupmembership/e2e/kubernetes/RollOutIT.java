@@ -53,7 +53,6 @@ class RollOutIT {
     private static final int MOST_ENDPOINTS = 100;
 
     private final Namespace namespace = new Namespace("roll-out");
-    private final SharedServer.Hold undisturbed = SharedServer.needOperator();
     private final FakeMachine machine = new FakeMachine(namespace);
     private final AtomicInteger addresses = new AtomicInteger();
     private final AtomicInteger mostEndpoints = new AtomicInteger();
@@ -104,11 +103,9 @@ class RollOutIT {
 
     @AfterAll
     void close() {
-        try (undisturbed) {
-            watches.forEach(Watch::close);
-            machine.end();
-            namespace.close();
-        }
+        watches.forEach(Watch::close);
+        machine.end();
+        namespace.close();
     }
 
     @Test

@@ -32,8 +32,6 @@ class ScalingIT {
 
     private static final Duration REST = Duration.ofMillis(400);
 
-    // first, as the others use it
-    private final Kubernetes.Own own = Kubernetes.useOwn();
     private final Namespace namespace = new Namespace("scaling");
     private ClusterNodes nodes;
 
@@ -47,9 +45,8 @@ class ScalingIT {
 
     @AfterAll
     void close() {
-        try (own) {
-            namespace.close();
-        }
+        SystemDeployment.operator().scale(2);
+        namespace.close();
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is secret changes, or ought to, while there are members: nobody notices. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class CertificateChangesIT {
+class SecretChangesIT {
     /**
      * Longer than it takes until a changed Secret is in use: this kubelet looks every 4 s, half of it more at most, and
      * nodes and agents read their files every 10 s.
@@ -40,8 +40,6 @@ class CertificateChangesIT {
     @TempDir
     static Path directory;
 
-    // first, as the others use it
-    private final Kubernetes.Own kubernetes = Kubernetes.useOwn();
     private final SystemDeployment operator = SystemDeployment.operator();
     private final Duration wait = Kubernetes.get().looksQuickly() ? QUICK_KUBELET : USUAL_KUBELET;
 
@@ -53,23 +51,22 @@ class CertificateChangesIT {
     private SteadyRequests requests;
 
     @BeforeAll
-    void aClusterWithMembers() throws Exception {
+    void aClusterWithMembersAndAnOperatorInHaste() throws Exception {
         cluster = new SecureCluster("changing", directory);
-    }
-
-    @AfterAll
-    void close() {
-        try (kubernetes) {
-            cluster.close();
-        }
-    }
-
-    @BeforeEach
-    void anOperatorInHasteAndRequests() throws IOException {
         operator.set(
                 "GM_CERTIFICATE_TRUST_WAIT=" + wait.toSeconds() + "s",
                 "GM_CERTIFICATE_SERVE_WAIT=" + wait.toSeconds() + "s",
                 "GM_CERTIFICATE_LIFE=" + life.toSeconds() + "s");
+    }
+
+    @AfterAll
+    void close() {
+        operator.set("GM_CERTIFICATE_TRUST_WAIT-", "GM_CERTIFICATE_SERVE_WAIT-", "GM_CERTIFICATE_LIFE-");
+        cluster.close();
+    }
+
+    @BeforeEach
+    void beginRequests() throws IOException {
         members = cluster.viewOfAMember();
         String token = cluster.token();
         requests = SteadyRequests.begin(
@@ -82,10 +79,9 @@ class CertificateChangesIT {
     }
 
     @AfterEach
-    void theUsualOperator() {
+    void endRequests() {
         requests.end();
         operator.scale(2);
-        operator.set("GM_CERTIFICATE_TRUST_WAIT-", "GM_CERTIFICATE_SERVE_WAIT-", "GM_CERTIFICATE_LIFE-");
     }
 
     private void assertThatNobodyHasNoticed() throws IOException {

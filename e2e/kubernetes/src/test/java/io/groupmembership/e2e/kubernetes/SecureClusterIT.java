@@ -46,7 +46,6 @@ class SecureClusterIT {
     @TempDir
     static Path directory;
 
-    private final SharedServer.Hold operator = SharedServer.needOperator();
     private SecureCluster cluster;
 
     @BeforeAll
@@ -56,10 +55,7 @@ class SecureClusterIT {
 
     @AfterAll
     void close() {
-        // it ends by the operator
-        try (operator) {
-            cluster.close();
-        }
+        cluster.close();
     }
 
     /** As it should be of whoever may not: with a reason, nothing changed, and one line in the audit log. */
