@@ -9,9 +9,10 @@ import io.groupmembership.protocol.lease.GrantedLease;
  * One member in one assignment epoch, as its monitor sees it.
  *
  * <p>The rule. A watch pings as in {@link PingRounds}: at once, so that a new member, or one whose monitor has died,
- * does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so it gets
- * its first ping in its first round: a thousand joins don't cause a thousand connections at once. The member is suspected when its lease has expired, the
- * last ack is as old as the policy requires, and every round in between was missed.
+ * does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so it
+ * gets its first ping in its first round: a thousand joins don't cause a thousand connections at once. The member is
+ * suspected when its lease has expired, the last ack is as old as the policy requires, and every round in between was
+ * missed.
  *
  * <p>An ack is confirmed at once, if the monitor holds a node lease and has not promised to stop confirming.
  *
