@@ -8,6 +8,8 @@ import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.MemberHash;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Somebody who knows everything of a member but its key. */
 final class ForgedHeartbeats {
@@ -27,13 +29,13 @@ final class ForgedHeartbeats {
         return bytes;
     }
 
-    /** From the machine that all pods are on. */
-    static void send(Pod node, byte[] datagram) {
-        String escaped = HexFormat.of().withPrefix("\\x").formatHex(datagram);
-        Kubernetes.get()
-                .onServer(
-                        "bash",
-                        "-c",
-                        "printf '" + escaped + "' >/dev/udp/" + node.getStatus().getPodIP() + "/7730");
+    /** Sends them from the machine that all pods are on. */
+    static void send(Pod node, Stream<byte[]> datagrams) {
+        String escaped =
+                datagrams.map(HexFormat.of().withPrefix("\\x")::formatHex).collect(Collectors.joining());
+        // printf alone would end a datagram at each byte that looks like a line feed
+        String command = "printf '%s' | dd bs=%d iflag=fullblock status=none >/dev/udp/%s/7730"
+                .formatted(escaped, Datagram.BYTES, node.getStatus().getPodIP());
+        Kubernetes.get().onServer("bash", "-c", command);
     }
 }

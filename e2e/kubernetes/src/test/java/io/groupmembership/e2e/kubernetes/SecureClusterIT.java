@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
@@ -240,9 +241,9 @@ class SecureClusterIT {
                 .inNamespace(cluster.namespace.name())
                 .withName(victim.path("monitor").asText())
                 .get();
-        for (int i = 0; i < FORGED; i++) {
-            ForgedHeartbeats.send(monitor, ForgedHeartbeats.ack(victim, keyId, i));
-            ForgedHeartbeats.send(monitor, ForgedHeartbeats.ack(victim, UNKNOWN_KEY_ID, i));
+        for (int id : List.of(keyId, UNKNOWN_KEY_ID)) {
+            ForgedHeartbeats.send(
+                    monitor, IntStream.range(0, FORGED).mapToObj(i -> ForgedHeartbeats.ack(victim, id, i)));
         }
     }
 
