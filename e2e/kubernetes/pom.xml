@@ -41,7 +41,7 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <gm.home>${project.basedir}/../..</gm.home>
-            <gm.fork>${surefire.forkNumber}</gm.fork>
+            <gm.server-file>${project.build.directory}/server-${surefire.forkNumber}</gm.server-file>
           </systemPropertyVariables>
           <environmentVariables>
             <!-- nodes that live for minutes: the second compiler would take a third of their processor time -->

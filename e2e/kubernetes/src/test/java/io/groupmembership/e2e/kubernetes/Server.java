@@ -9,7 +9,7 @@ import org.testcontainers.k3s.K3sContainer;
 /** A container with Kubernetes in it. */
 record Server(String containerId, String kubeconfig) {
     /** Names the server of this test process, for the one that has its number in the next run. */
-    private static final Path NOTED = Path.of("target", "server-" + System.getProperty("gm.fork"));
+    private static final Path NOTED = Path.of(System.getProperty("gm.server-file", "target/server"));
 
     static Server of(K3sContainer started) {
         return new Server(started.getContainerId(), started.getKubeConfigYaml());
