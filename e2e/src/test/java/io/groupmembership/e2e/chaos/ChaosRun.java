@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Clients at work while a nemesis strikes, and what is found afterwards. */
 final class ChaosRun {
@@ -26,6 +27,8 @@ final class ChaosRun {
     private static final Duration REST = Duration.ofMillis(Boolean.getBoolean("gm.soak") ? 15 : 100);
 
     private static final Duration SHORT_REST = Duration.ofMillis(15);
+
+    private static final AtomicInteger RUNS = new AtomicInteger();
 
     private final Rig rig;
     private final List<Fault> faults;
@@ -135,14 +138,16 @@ final class ChaosRun {
 
     private List<Thread> startClients(History history, String memberAddress) {
         SplittableRandom random = new SplittableRandom(~seed);
+        // the judge expects new keys and groups, but -Dgm.seed gives all runs on a rig the same seed
+        String name = "s" + seed + "-" + RUNS.incrementAndGet();
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < KEY_CLIENTS; i++) {
             Caller caller = new Caller(rig::apis, random.split());
-            clients.add(new KeyClient(i, "s" + seed, history, caller, random.split(), readOptions));
+            clients.add(new KeyClient(i, name, history, caller, random.split(), readOptions));
         }
         for (int i = KEY_CLIENTS; i < KEY_CLIENTS + GROUP_CLIENTS; i++) {
             Caller caller = new Caller(rig::apis, random.split());
-            clients.add(new GroupClient(i, "s" + seed, history, caller, random.split(), memberAddress));
+            clients.add(new GroupClient(i, name, history, caller, random.split(), memberAddress));
         }
         List<Thread> threads = new ArrayList<>();
         for (Client client : clients) {
