@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /**
  * The latest {@value #MOST} changes of all groups with their times. The replicated history has no times: this node
@@ -58,15 +59,15 @@ public class RecentChanges implements StateListener {
         }
 
         private static List<String> named(ViewChange change) {
-            List<Member> others = change.joined().isEmpty() ? change.amended() : change.joined();
-            int count = change.left().isEmpty() ? others.size() : change.left().size();
-            String[] names = new String[Math.min(count, NAMED)];
-            Arrays.setAll(
-                    names,
-                    i -> (change.left().isEmpty()
-                                    ? others.get(i)
-                                    : change.left().get(i).member())
-                            .memberId());
+            if (!change.left().isEmpty()) {
+                return first(change.left(), gone -> gone.member().memberId());
+            }
+            return first(change.joined().isEmpty() ? change.amended() : change.joined(), Member::memberId);
+        }
+
+        private static <T> List<String> first(List<T> all, Function<T, String> name) {
+            String[] names = new String[Math.min(all.size(), NAMED)];
+            Arrays.setAll(names, i -> name.apply(all.get(i)));
             return List.of(names);
         }
     }
