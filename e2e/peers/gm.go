@@ -24,11 +24,18 @@ const (
 	groups = 16
 )
 
+// variant says how a cluster differs from one in plain text whose nodes use both of Java's compilers, as on a server.
+type variant struct {
+	title                     string
+	secure, firstCompilerOnly bool
+}
+
 type gmCluster struct {
-	here                  *workspace
-	title, launcher, data string
-	up                    *process
-	clients               [nodes]*fasthttp.HostClient
+	variant
+	here           *workspace
+	launcher, data string
+	up             *process
+	clients        [nodes]*fasthttp.HostClient
 }
 
 // upFile is what gm up reports about its cluster.
@@ -37,18 +44,21 @@ type upFile struct {
 	Nodes map[string]int
 }
 
-func startGm(here *workspace, title, launcher string, secure bool) (*gmCluster, error) {
+func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error) {
 	port := freePorts(100)
-	c := &gmCluster{here: here, title: title, launcher: launcher, data: filepath.Join(here.directory, fmt.Sprint("gm-", port))}
+	c := &gmCluster{variant: kind, here: here, launcher: launcher, data: filepath.Join(here.directory, fmt.Sprint("gm-", port))}
 	up := exec.Command(launcher, "up", "--data", c.data, "--base-port", strconv.Itoa(port))
-	if secure {
+	if kind.secure {
 		up.Args = append(up.Args, "--tls")
 	}
-	// both of Java's compilers, as on a server
-	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel=4")
+	level := "4"
+	if kind.firstCompilerOnly {
+		level = "1"
+	}
+	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel="+level)
 	err := c.runUntilReady(up)
 	var trust *tls.Config
-	if err == nil && secure {
+	if err == nil && kind.secure {
 		trust, err = transport.TLSInfo{
 			TrustedCAFile: filepath.Join(c.data, "tls/ca.crt"),
 			CertFile:      filepath.Join(c.data, "tls/admin/tls.crt"),
@@ -60,7 +70,7 @@ func startGm(here *workspace, title, launcher string, secure bool) (*gmCluster, 
 	}
 	for node := range nodes {
 		c.clients[node] = &fasthttp.HostClient{
-			Addr: address(port + 1 + node), IsTLS: secure, TLSConfig: trust, MaxConns: 4096, MaxIdleConnDuration: time.Minute,
+			Addr: address(port + 1 + node), IsTLS: kind.secure, TLSConfig: trust, MaxConns: 4096, MaxIdleConnDuration: time.Minute,
 		}
 	}
 	if err := await(c); err != nil {

@@ -58,7 +58,7 @@ func parse(arguments []string) (settings, error) {
 	flags.BoolVar(&with.onlyCheck, "check", false, "only check the arguments")
 	flags.IntVar(&with.rounds, "rounds", 5, "the number of turns")
 	seconds := flags.Float64("seconds", 2, "the length of a turn")
-	warmUp := flags.Float64("warm-up", 200, "the seconds of load before")
+	warmUp := flags.Float64("warm-up", 400, "the most seconds of load before")
 	// options may also follow a part
 	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
 		if err != nil {
@@ -103,7 +103,7 @@ func compare(with settings) error {
 	if err != nil {
 		return err
 	}
-	gm, err := startGm(here, "gm", with.gm, false)
+	gm, err := startGm(here, with.gm, variant{title: "gm"})
 	if err != nil {
 		return err
 	}

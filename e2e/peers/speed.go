@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"time"
 )
@@ -15,52 +14,25 @@ var loads = []load{
 	{join, 1}, {join, 16}, {join, 64}, {join, many}, {join, 1024},
 }
 
-// compareSpeed expects that gm has only just started.
 func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with settings) error {
-	fmt.Printf("\nputs a second by %d clients, in the first, second and third ten seconds after the start\n", many)
-	if err := measureStart(gm); err != nil {
-		return err
-	}
 	builds := []*gmCluster{gm}
 	all := []cluster{gm, etcd, zooKeeper}
 	if with.before != "" {
-		before, err := startGm(here, "gm, before", with.before, false)
+		before, err := startGm(here, with.before, variant{title: "gm, before"})
 		if err != nil {
 			return err
 		}
 		defer before.up.stop()
-		if err := measureStart(before); err != nil {
-			return err
-		}
 		builds, all = append(builds, before), append(all, before)
 	}
-	secure, err := startGm(here, "gm, TLS", with.gm, true)
-	if err != nil {
-		return err
-	}
-	defer secure.up.stop()
-	if err := measureStart(secure); err != nil {
-		return err
-	}
-	for _, each := range slices.Concat(all, []cluster{secure}) {
-		lasting := with.warmUp
-		switch each {
-		case etcd:
-			lasting = min(lasting, 3*time.Second)
-		case zooKeeper:
-			lasting /= 2
-		}
-		if err := warm(each, lasting); err != nil {
+	for _, each := range all {
+		if err := warm(each, with.warmUp); err != nil {
 			return err
 		}
 	}
-	fmt.Printf("\n%-17s %7s  %-10s %10s %8s %8s %7s %12s %11s\n",
-		"", "clients", "", "per second", "p50 ms", "p99 ms", "CPU µs", "gm's rate ÷", "gm's p50 ÷")
+	printHeading()
 	for _, each := range loads {
 		compared := slices.Clone(all)
-		if each.clients == many {
-			compared = append(compared, secure)
-		}
 		if each == (load{read, many}) {
 			compared = append(compared, staleReads{gm})
 		}
@@ -69,35 +41,52 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 		}
 	}
 	fmt.Println("CPU: of all three nodes, for one operation. ÷: divided by this line's, the median of all rounds.")
+	for _, each := range []variant{{title: "gm"}, {title: "gm, C1", firstCompilerOnly: true}, {title: "gm, TLS", secure: true}} {
+		if err := compareVariant(here, gm, each, with); err != nil {
+			return err
+		}
+	}
 	return compareBatches(builds, with)
 }
 
-func measureStart(of cluster) error {
-	fmt.Printf("  %-10s", of.name())
-	defer fmt.Println()
-	for range 3 {
-		found, err := load{put, many}.run(of, 0, 10*time.Second)
+// compareVariant starts one more cluster, and compares it with the warm one: at once, and when it is warm too.
+func compareVariant(here *workspace, gm *gmCluster, kind variant, with settings) error {
+	puts := load{put, many}
+	usual, err := puts.run(gm, 0, 5*time.Second)
+	if err != nil {
+		return err
+	}
+	started, err := startGm(here, with.gm, kind)
+	if err != nil {
+		return err
+	}
+	defer started.up.stop()
+	fmt.Printf("\n%s: puts a second by %d clients, and their share of warm gm's\n", kind.title, many)
+	for _, period := range []string{"first", "second", "third"} {
+		found, err := puts.run(started, 0, 10*time.Second)
 		if err != nil {
 			return err
 		}
-		fmt.Printf(" %7.0f", found.perSecond)
+		fmt.Printf("  %-18s %7.0f %4.0f %%\n", period+" ten seconds", found.perSecond, 100*found.perSecond/usual.perSecond)
+	}
+	if kind == gm.variant {
+		return nil
+	}
+	if err := warm(started, with.warmUp); err != nil {
+		return err
+	}
+	printHeading()
+	for _, each := range []load{puts, {read, many}, {join, many}} {
+		if err := takeTurns(each, []cluster{gm, started}, with); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// warm creates the keys, and spends the same time on each kind of load, so that Java compiles the code for all.
-func warm(of cluster, lasting time.Duration) error {
-	fmt.Fprintf(os.Stderr, "warming up %s for %.0f s…\n", of.name(), lasting.Seconds())
-	if err := inParallel(many+nodes, func(client int) error { return of.put(client, key(client)) }); err != nil {
-		return fmt.Errorf("%s: %w", of.name(), err)
-	}
-	kinds := []load{{join, many}, {read, many}, {put, many}, {join, 16}, {put, 16}, {put, nodes}}
-	for _, kind := range kinds {
-		if _, err := kind.run(of, 0, lasting/time.Duration(len(kinds))); err != nil {
-			return err
-		}
-	}
-	return nil
+func printHeading() {
+	fmt.Printf("\n%-17s %7s  %-10s %10s %8s %8s %7s %12s %11s\n",
+		"", "clients", "", "per second", "p50 ms", "p99 ms", "CPU µs", "gm's rate ÷", "gm's p50 ÷")
 }
 
 // takeTurns prints a line for each cluster, and compares the first with it.
@@ -140,29 +129,46 @@ func takeTurns(work load, clusters []cluster, with settings) error {
 // compareBatches uses gm bench, which answers the heartbeats of the members that it joins. All builds get the first one's.
 func compareBatches(builds []*gmCluster, with settings) error {
 	fmt.Println("\njoins a second, 64 in each request, by 16 clients")
+	// no earlier load had batches or agents
+	for _, each := range builds {
+		err := untilCompiled(each, with.warmUp/4, func() error {
+			_, err := joinInBatches(*each, with.gm)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
 	rates := make([][]float64, len(builds))
-	// no earlier load had batches or agents, so the first rounds only warm up the nodes
-	const warming = 2
-	for round := range warming + with.rounds {
+	for range with.rounds {
 		for i, each := range builds {
-			var report struct {
-				Results [3]struct{ PerSecond float64 }
-			}
-			measured := *each
-			measured.launcher = with.gm
-			tool, err := measured.bench(&report, "joins", "--clients=1", "--batches=64,64", "--warm-up=0", "--seconds=2")
+			rate, err := joinInBatches(*each, with.gm)
 			if err != nil {
 				return err
 			}
-			tool.stop()
-			if round >= warming {
-				// the single joins and the first batches warm up the tool
-				rates[i] = append(rates[i], report.Results[2].PerSecond)
-			}
+			rates[i] = append(rates[i], rate)
 		}
 	}
 	for i, each := range builds {
-		fmt.Printf("  %-10s %7.0f\n", each.name(), median(with.rounds, func(round int) float64 { return rates[i][round] }))
+		fmt.Printf("  %-10s %7.0f", each.name(), median(with.rounds, func(round int) float64 { return rates[i][round] }))
+		if i > 0 {
+			fmt.Printf("  gm's rate ÷ this: %.2f", median(with.rounds, func(round int) float64 { return rates[0][round] / rates[i][round] }))
+		}
+		fmt.Println()
 	}
 	return nil
+}
+
+func joinInBatches(on gmCluster, launcher string) (perSecond float64, err error) {
+	var report struct {
+		Results [5]struct{ PerSecond float64 }
+	}
+	on.launcher = launcher
+	tool, err := on.bench(&report, "joins", "--clients=1", "--batches=64,64,64,64", "--warm-up=0", "--seconds=2")
+	if err != nil {
+		return 0, err
+	}
+	tool.stop()
+	// all but the last warm up the tool
+	return report.Results[4].PerSecond, nil
 }
