@@ -87,7 +87,7 @@ final class Kubernetes {
         }
         K3sContainer server = newServer();
         Server.startForThisProcess(server);
-        return install(server);
+        return install(server, 1);
     }
 
     /** A server for the test's own use; it is not started. */
@@ -102,12 +102,17 @@ final class Kubernetes {
         return container.isPresent() && given("GM_KUBERNETES_IMAGE").isEmpty();
     }
 
-    /** Installs into a server of the test's own and machines besides, which get none of what is installed to run. */
-    static Kubernetes install(K3sContainer server, Machine... machines) {
+    /**
+     * Installs into a test's own server and additional machines. Operator and webhook run on the server.
+     *
+     * @param replicas of operator and webhook: each start of a pod takes seconds of processor time
+     */
+    static Kubernetes install(K3sContainer server, int replicas, Machine... machines) {
         Server started = Server.of(server);
         Kubernetes kubernetes = new Kubernetes(Optional.of(started), Config.fromKubeconfig(started.kubeconfig()));
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("cordon", machine.name()));
-        List<String> install = new ArrayList<>(List.of(CLUSTER, "install", server.getContainerId()));
+        List<String> install = new ArrayList<>(
+                List.of("env", "GM_KUBE_REPLICAS=" + replicas, CLUSTER, "install", server.getContainerId()));
         Stream.of(machines).map(Machine::containerId).forEach(install::add);
         run(COMMAND_LIMIT, install.toArray(String[]::new));
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("uncordon", machine.name()));

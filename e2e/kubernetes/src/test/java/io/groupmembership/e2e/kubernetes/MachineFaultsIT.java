@@ -57,7 +57,7 @@ class MachineFaultsIT {
         K3sContainer server =
                 Kubernetes.newServer().withEnv("CONTROLLER_MANAGER_ARGS", "--node-monitor-grace-period=20s");
         machine = Machine.startBesides(server);
-        kubernetes = Kubernetes.install(server, machine);
+        kubernetes = Kubernetes.install(server, 1, machine);
         namespace = new Namespace(kubernetes, "machine-faults");
         namespace.apply(Manifests.cluster("demo", 3, "scheduling: {" + on(Machine.SERVER) + "}"));
         namespace.awaitReady("demo", 3);

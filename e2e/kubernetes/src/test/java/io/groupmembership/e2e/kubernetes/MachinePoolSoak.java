@@ -40,7 +40,7 @@ class MachinePoolSoak {
     void aNodeOnEachMachine() {
         var server = Kubernetes.newServer().withEnv("CONTROLLER_MANAGER_ARGS", "--node-monitor-grace-period=20s");
         machines = Machine.startBesides(server, "agent-1", "agent-2");
-        kubernetes = Kubernetes.install(server, machines.toArray(Machine[]::new));
+        kubernetes = Kubernetes.install(server, 2, machines.toArray(Machine[]::new));
         namespace = new Namespace(kubernetes, "pool");
         namespace.apply(Manifests.cluster("demo", 3, "heartbeat: {intervalMillis: 5000, misses: 3}"));
         namespace.awaitReady("demo", 3);

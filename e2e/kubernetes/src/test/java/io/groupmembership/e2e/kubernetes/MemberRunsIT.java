@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class MemberRunsIT {
     private static final String GROUP = "payments";
 
+    private final SystemDeployment operator = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("member-runs");
 
     /** First those that do not run, so that each of them would lead if it were a member. */
@@ -54,7 +55,7 @@ class MemberRunsIT {
 
     @AfterAll
     void close() {
-        SystemDeployment.operator().scale(2);
+        operator.restore();
         namespace.close();
     }
 
@@ -140,12 +141,12 @@ class MemberRunsIT {
     void anApplicationThatWasStartedAgainWhileTheOperatorWasAwayIsAnotherMember() {
         String pod = shops().getFirst();
         long before = incarnation(pod).orElseThrow();
-        SystemDeployment.operator().scale(0);
+        operator.scale(0);
         namespace.kill(pod, "app");
         namespace.await("the application runs again", () -> restarts(pod) == 1);
         assertThat(incarnation(pod)).as("nobody has seen the end").contains(before);
 
-        SystemDeployment.operator().scale(2);
+        operator.restore();
 
         namespace.await(
                 "the next run has an incarnation of its own",

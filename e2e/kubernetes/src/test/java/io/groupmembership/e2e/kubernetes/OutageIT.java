@@ -45,8 +45,8 @@ class OutageIT {
 
     @AfterAll
     void close() {
-        webhook.scale(2);
-        operator.scale(2);
+        webhook.restore();
+        operator.restore();
         namespace.close();
     }
 
@@ -83,8 +83,8 @@ class OutageIT {
         assertThat(namespace.pods("app", "shop")).hasSize(5);
 
         long backNanos = System.nanoTime();
-        webhook.scale(2);
-        operator.scale(2);
+        webhook.restore();
+        operator.restore();
         namespace.awaitMembers(GROUP, 6);
         System.out.printf("all six are members %.1f s after the return%n", (System.nanoTime() - backNanos) / 1e9);
         Map<String, Long> after = Group.incarnations(namespace.view("demo", GROUP));

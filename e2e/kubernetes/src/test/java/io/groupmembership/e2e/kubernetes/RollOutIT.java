@@ -52,6 +52,7 @@ class RollOutIT {
     private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
     private static final int MOST_ENDPOINTS = 100;
 
+    private final SystemDeployment operators = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("roll-out");
     private final FakeMachine machine = new FakeMachine(namespace);
     private final AtomicInteger addresses = new AtomicInteger();
@@ -73,6 +74,8 @@ class RollOutIT {
     void aGroupThatAServiceFollows() {
         // nobody is to be missed while the test runs
         namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
+        // the writes of an operator that should only stand by would count too
+        operators.scale(2);
         namespace.awaitReady("demo", 1);
         ClusterNodes nodes = new ClusterNodes(namespace, "demo");
         node = nodes.apis().getFirst();
@@ -105,6 +108,7 @@ class RollOutIT {
     void close() {
         watches.forEach(Watch::close);
         machine.end();
+        operators.restore();
         namespace.close();
     }
 

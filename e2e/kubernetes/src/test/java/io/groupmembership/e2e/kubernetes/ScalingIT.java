@@ -32,6 +32,7 @@ class ScalingIT {
 
     private static final Duration REST = Duration.ofMillis(400);
 
+    private final SystemDeployment operator = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("scaling");
     private ClusterNodes nodes;
 
@@ -45,7 +46,7 @@ class ScalingIT {
 
     @AfterAll
     void close() {
-        SystemDeployment.operator().scale(2);
+        operator.restore();
         namespace.close();
     }
 

@@ -81,7 +81,7 @@ class SecretChangesIT {
     @AfterEach
     void endRequests() {
         requests.end();
-        operator.scale(2);
+        operator.restore();
     }
 
     private void assertThatNobodyHasNoticed() throws IOException {
@@ -143,7 +143,7 @@ class SecretChangesIT {
         System.out.println("the operator was away for " + away + " of " + life + ", left of a certificate: " + left());
         assertThatNobodyHasNoticed();
 
-        operator.scale(2);
+        operator.restore();
         cluster.namespace.await("the certificate is renewed", () -> !isAlerted());
         assertThatNobodyHasNoticed();
     }

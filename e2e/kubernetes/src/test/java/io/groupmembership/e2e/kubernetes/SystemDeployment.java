@@ -2,20 +2,41 @@ package io.groupmembership.e2e.kubernetes;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The operator, or its webhook: what all clusters share. */
-record SystemDeployment(Kubernetes kubernetes, String name) {
+/**
+ * The operator, or its webhook: what all clusters share.
+ *
+ * @param usualReplicas how many pods it had when this was created
+ */
+record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
     private static final String NAMESPACE = "groupmembership-system";
 
     static SystemDeployment operator() {
-        return new SystemDeployment(Kubernetes.get(), "groupmembership-operator");
+        return named("groupmembership-operator");
     }
 
     static SystemDeployment webhook() {
-        return new SystemDeployment(Kubernetes.get(), "groupmembership-webhook");
+        return named("groupmembership-webhook");
+    }
+
+    private static SystemDeployment named(String name) {
+        Kubernetes kubernetes = Kubernetes.get();
+        Deployment found = kubernetes
+                .client()
+                .apps()
+                .deployments()
+                .inNamespace(NAMESPACE)
+                .withName(name)
+                .get();
+        return new SystemDeployment(kubernetes, name, found.getSpec().getReplicas());
+    }
+
+    void restore() {
+        scale(usualReplicas);
     }
 
     /** Waits until so many of its pods are there and ready. */
