@@ -37,7 +37,7 @@ func warm(of cluster, atMost time.Duration) error {
 func untilCompiled(of cluster, atMost time.Duration, work func() error) error {
 	fmt.Printf("warming up %s…", of.name())
 	defer fmt.Println()
-	for began := time.Now(); ; {
+	for began, earlier := time.Now(), compiling(of); ; {
 		cpuBefore, _ := usage(of)
 		compilingBefore := compiling(of)
 		if err := work(); err != nil {
@@ -46,7 +46,8 @@ func untilCompiled(of cluster, atMost time.Duration, work func() error) error {
 		cpu, _ := usage(of)
 		share := (compiling(of) - compilingBefore) / (cpu - cpuBefore)
 		if share < quiet || time.Since(began) >= atMost {
-			fmt.Printf(" %.0f s; compilers took %.0f s of CPU time, %.0f %% at the end", time.Since(began).Seconds(), compiling(of), 100*share)
+			fmt.Printf(" %.0f s; compilers took %.0f s of CPU time, %.0f %% at the end",
+				time.Since(began).Seconds(), compiling(of)-earlier, 100*share)
 			return nil
 		}
 	}
