@@ -31,9 +31,10 @@ import picocli.CommandLine.Option;
 @Command(name = "cluster", description = "Run a small cluster to create the caches of nodes and agents.")
 final class TrainClusterCommand implements Callable<Integer> {
     private static final int NODES = 3;
-    private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-    private static final Duration ASSEMBLY_LIMIT = Duration.ofSeconds(60);
-    private static final Duration AGENT_LIMIT = Duration.ofSeconds(40);
+
+    /** For a start without a cache, and for writing one. Both take seconds, but over a minute on a busy machine. */
+    private static final Duration STEP_LIMIT = Duration.ofMinutes(5);
+
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private final Invocation invocation;
@@ -62,10 +63,11 @@ final class TrainClusterCommand implements Callable<Integer> {
                 if (nodeId.equals(recorded) && nodeCache.isPresent()) {
                     cluster.start(nodeId, "-XX:AOTCacheOutput=" + nodeCache.get());
                 } else {
-                    cluster.start(nodeId);
+                    // it ends before the second compiler pays off
+                    cluster.start(nodeId, "-XX:TieredStopAtLevel=1");
                 }
             }
-            cluster.awaitReady(READY_LIMIT);
+            cluster.awaitReady(STEP_LIMIT);
             // agent and node write their caches at the same time, on one core each
             Optional<Process> agent =
                     agentCache.isPresent() && agentJar.filter(Files::exists).isPresent()
@@ -75,7 +77,7 @@ final class TrainClusterCommand implements Callable<Integer> {
                 if (nodeCache.isPresent()) {
                     new TrainingRequests(cluster.url(recorded)).send(invocation.out());
                 }
-                cluster.stop(recorded, ASSEMBLY_LIMIT);
+                cluster.stop(recorded, STEP_LIMIT);
             } finally {
                 if (agent.isPresent()) {
                     awaitEnd(agent.get());
@@ -111,7 +113,7 @@ final class TrainClusterCommand implements Callable<Integer> {
     }
 
     private void awaitEnd(Process agent) throws InterruptedException {
-        if (!agent.waitFor(AGENT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!agent.waitFor(STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
             agent.destroyForcibly();
         }
         invocation.out().println("agent ended: " + !agent.isAlive());

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher in a repository, with a JDK and with a Maven that are all made up, and that say what they were asked. */
 final class LauncherTest {
@@ -184,6 +186,24 @@ final class LauncherTest {
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(2)));
         assertThat(gm("groups").err()).contains("building…");
         assertThat(builds()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cli", "cluster"})
+    void aFailedTrainingIsReportedAndTheNextBuildRepeatsIt(String training) throws Exception {
+        program(jdk.resolve("bin/java"), "case \"$*\" in *'train " + training + "'*) echo too slow; exit 1;; esac");
+        Path log = home.toRealPath().resolve("target/gm/train-" + training + ".log");
+
+        Run first = gm("up");
+
+        assertThat(first.exitCode()).isZero();
+        assertThat(first.err()).contains("warning: could not prepare fast starts", log.toString());
+        assertThat(log).hasContent("too slow");
+        assertThat(gm("up").err()).isEmpty();
+
+        program(jdk.resolve("bin/java"), "echo trained");
+        assertThat(gm("build").err()).doesNotContain("warning");
+        assertThat(log).hasContent("trained");
     }
 
     @Test
