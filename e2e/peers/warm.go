@@ -32,7 +32,7 @@ func warm(of cluster, atMost time.Duration) error {
 	})
 }
 
-// untilCompiled does not use a fixed time, because the compilers need two minutes on one day and six on another.
+// untilCompiled does not use a fixed time, because the time that the compilers need varies with the machine's speed.
 // Without /proc it takes all the time that it has.
 func untilCompiled(of cluster, atMost time.Duration, work func() error) error {
 	fmt.Printf("warming up %s…", of.name())
