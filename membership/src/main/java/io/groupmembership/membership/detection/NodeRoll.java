@@ -22,7 +22,9 @@ import java.util.function.LongSupplier;
  * node returns again soon after its last return, its beats only count once it has been heard without a break for as
  * long as a takeover and a removal take. They count at once if the other live nodes are not a majority.
  *
- * <p>A leader that is new, or was paused, knows nothing yet: all times count from then on. Not thread-safe.
+ * <p>A leader that is new, or was paused, has heard nothing yet: all times count from then on. But it knows which nodes
+ * keep returning ({@link NodeReturns}). It forgives one return under earlier leaders, as in a rolling restart, and
+ * makes a node wait after two. Not thread-safe.
  */
 public class NodeRoll {
     private static final int PAUSE_TICKS = 4;
@@ -42,6 +44,7 @@ public class NodeRoll {
     private record Return(long staySinceNanos, long atNanos) {}
 
     private final ClusterTiming timing;
+    private final NodeReturns earlier;
     private final Map<String, Long> heardNanos = new HashMap<>();
     private final Map<String, Command.Beat> counted = new HashMap<>();
     private final Map<String, Stay> stays = new HashMap<>();
@@ -53,8 +56,9 @@ public class NodeRoll {
     private long tickNanos;
     private int configuredNodes;
 
-    public NodeRoll(ClusterTiming timing, long nowNanos) {
+    public NodeRoll(ClusterTiming timing, NodeReturns earlier, long nowNanos) {
         this.timing = timing;
+        this.earlier = earlier;
         this.sinceNanos = nowNanos;
         this.turnNanos = nowNanos;
         this.tickNanos = nowNanos - timing.tickNanos();
@@ -139,11 +143,10 @@ public class NodeRoll {
         long others = nodes.stream()
                 .filter(other -> other.live() && other.slot() != node.slot())
                 .count();
-        return last == null
-                || last.staySinceNanos() == stay.sinceNanos()
-                || nowNanos - last.atNanos() >= 2 * patienceNanos
-                || nowNanos - stay.sinceNanos() >= patienceNanos
-                || 2 * others <= configuredNodes;
+        boolean tooSoon = last == null
+                ? earlier.twiceWithin(node.nodeId(), 4 * patienceNanos, nowNanos)
+                : last.staySinceNanos() != stay.sinceNanos() && nowNanos - last.atNanos() < 2 * patienceNanos;
+        return !tooSoon || nowNanos - stay.sinceNanos() >= patienceNanos || 2 * others <= configuredNodes;
     }
 
     private long lastHeard(String nodeId) {

@@ -19,7 +19,8 @@ class NodeRollTest {
     private static final Set<String> CONFIGURED = Set.of("node-1", "node-2", "node-3");
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final NodeRoll roll = new NodeRoll(ClusterTiming.USUAL, 0);
+    private final NodeReturns earlier = new NodeReturns();
+    private final NodeRoll roll = new NodeRoll(ClusterTiming.USUAL, earlier, 0);
     private long leaseMillis = 15_000;
     private long nonces;
 
@@ -266,6 +267,40 @@ class NodeRollTest {
 
         // when
         boolean in = isLetIn(BOOT + 1, false, 2, 20_000, toMillis);
+
+        // then
+        assertThat(in).isEqualTo(letIn);
+    }
+
+    /** Under earlier leaders, node-3 came back this many times, ten seconds apart, the last time at 0 s. */
+    private void cameBackEarlier(int times, boolean restarted) {
+        for (int life = 0; life <= times; life++) {
+            int liveness = restarted ? 1 : 1 + life;
+            long bootId = restarted ? 1 + life : 1;
+            NodeRecord node = new NodeRecord(2, "node-3", "a", "a", "0000000000000000", true, liveness, 0, bootId, -1);
+            for (long millis : new long[] {-500, 0}) {
+                earlier.see(List.of(node), ((life - times) * 10_000L + millis) * MILLI);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, true, 1000, 1000, true",
+        "2, true, 1000, 1000, false",
+        "2, false, 1000, 1000, false",
+        "2, true, 1000, 35500, false",
+        "2, true, 1000, 36000, true",
+        "2, true, 128000, 128000, false",
+        "2, true, 129000, 129000, true"
+    })
+    void oneThatCameBackTwiceUnderEarlierLeadersWaitsToo(
+            int times, boolean restarted, long fromMillis, long toMillis, boolean letIn) {
+        // given
+        cameBackEarlier(times, restarted);
+
+        // when
+        boolean in = isLetIn(BOOT, false, 2, fromMillis, toMillis);
 
         // then
         assertThat(in).isEqualTo(letIn);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a node does while it leads, or believes that it does: it forgets all of it with its office. */
+/** What a node does while it leads, or believes that it does: it forgets all of it when it stops leading. */
 final class Leading {
     private final Simulation simulation;
     private final Node node;
@@ -19,7 +19,7 @@ final class Leading {
     Leading(Simulation simulation, Node node) {
         this.simulation = simulation;
         this.node = node;
-        this.roll = simulation.parts.nodeRoll(simulation.timing, node.clockNow());
+        this.roll = simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow());
         this.cut = new Cut(simulation.timing);
     }
 

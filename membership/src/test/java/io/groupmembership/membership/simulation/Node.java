@@ -14,6 +14,7 @@ import io.groupmembership.membership.SimulatedState;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.detection.MemberWatch;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeReturns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class Node extends Actor implements EventSink {
     private final World world;
     MembershipState state;
     NodeHeartbeats heartbeats;
+    NodeReturns returns = new NodeReturns();
     int appliedTo = -1;
 
     /** How long this node takes until it applies what it has got. */
@@ -67,6 +69,7 @@ final class Node extends Actor implements EventSink {
         bootId = world.random.nextLong();
         beats = 0;
         leading = null;
+        returns = new NodeReturns();
         heartbeats = new NodeHeartbeats(simulation, this);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::beat);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::lead);
@@ -270,6 +273,9 @@ final class Node extends Actor implements EventSink {
 
     private void lead() {
         world.timer(this, world.now() + 50 * World.MILLI, this::lead);
+        if (canFetch() && appliedTo == simulation.log.size() - 1) {
+            returns.see(state.nodes(), clockNow());
+        }
         if (leading != null) {
             leading.turn();
         }

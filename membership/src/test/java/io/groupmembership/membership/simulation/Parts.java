@@ -5,6 +5,7 @@ import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
+import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.NodeRoll;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
@@ -34,8 +35,8 @@ class Parts implements SimulatedState.Mutation {
         return new NodeMonitor(nodeId, timing, leases(clock), actions, phase);
     }
 
-    NodeRoll nodeRoll(ClusterTiming timing, long nowNanos) {
-        return new NodeRoll(timing, nowNanos);
+    NodeRoll nodeRoll(ClusterTiming timing, NodeReturns returns, long nowNanos) {
+        return new NodeRoll(timing, returns, nowNanos);
     }
 
     /** Whether a machine's clock stands still while it is suspended. */

@@ -11,6 +11,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.Cut;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.NodeRoll;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.Standing;
@@ -92,6 +93,7 @@ public final class LeaderDuty implements AutoCloseable {
     private final Command.NodeUp self;
     private final ClusterTiming timing;
     private final LongSupplier clock;
+    private final NodeReturns nodeReturns = new NodeReturns();
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("leader-duty").daemon().factory());
 
@@ -189,6 +191,7 @@ public final class LeaderDuty implements AutoCloseable {
             lead(standing);
             if (standing.ready()) {
                 register();
+                nodeReturns.see(raft.read(MembershipState::nodes), clock.getAsLong());
             }
             Leading now = leading;
             // a recovering survivor confirms nobody until all leases that others may have granted have expired
@@ -216,7 +219,7 @@ public final class LeaderDuty implements AutoCloseable {
         } else if (leading == null || leading.term() != standing.term()) {
             leading = new Leading(
                     standing.term(),
-                    new NodeRoll(timing, clock.getAsLong()),
+                    new NodeRoll(timing, nodeReturns, clock.getAsLong()),
                     new Cut(timing),
                     new ReturningMembers(new Returns(), clock.getAsLong()));
         }
