@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link Urgency} wait a few milliseconds for the next entry.
  *
- * <p>It also flushes data to the disk before others rely on it ({@link ForcedReplies}), and replaces dead connections
- * ({@link Unanswered}).
+ * <p>It also flushes data to the disk before others rely on it ({@link ForcedReplies}), replaces dead connections
+ * ({@link Unanswered}), and keeps followers from getting lost ({@link JoiningNode}, {@link FailedAppender}).
  *
  * <p>Public, with a public constructor, because Ratis creates it by name.
  */
@@ -48,7 +48,8 @@ public final class PromptGrpc implements RpcType {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             NettyServerBuilder server = builder.callExecutor(CallThreads.INSTANCE);
             return types.contains(GrpcServices.Type.SERVER)
-                    ? PeerQuestions.answer(server.intercept(replies), replies::server)
+                    ? PeerQuestions.answer(
+                            server.intercept(replies).intercept(new JoiningNode(replies::server)), replies::server)
                     : server;
         });
         return new Factory(parameters, replies);
@@ -108,6 +109,11 @@ public final class PromptGrpc implements RpcType {
             urgency.addListener(wake);
             try {
                 super.run();
+            } catch (IOException | RuntimeException e) {
+                if (!isRunning()) {
+                    throw e;
+                }
+                FailedAppender.replace(this, e);
             } finally {
                 urgency.removeListener(wake);
             }

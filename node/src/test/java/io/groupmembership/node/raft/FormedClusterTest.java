@@ -25,8 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +52,7 @@ class FormedClusterTest {
 
     @AfterEach
     void stopAll() {
+        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
         running.forEach(node -> node.stop(Duration.ofMillis(200)));
     }
 
@@ -83,6 +88,54 @@ class FormedClusterTest {
                 .until(
                         () -> leader().status().state().silentPeers(),
                         List.of(third.self().peerId())::equals);
+    }
+
+    @Test
+    void aNewNodeGetsTheLogAlthoughItsAppenderFailsOnce() throws Exception {
+        RaftNode founder = start(volume("demo-0", true, 1));
+        Awaitility.await().until(() -> founder.status().ready());
+        admit(founder, start(volume("demo-1", false, 1)));
+        RaftNode joiner = start(volume("demo-2", false, 1));
+
+        List<AppendEntriesRequestProto> sent = failFirstRequestTo(joiner);
+        admit(leader(), joiner);
+
+        Awaitility.await()
+                .atMost(TestCluster.PATIENCE)
+                .until(() -> joiner.status().ready());
+        assertThat(sent).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aNodeWhoseAppenderFailsIsNotTreatedAsJoining() throws Exception {
+        RaftNode founder = start(volume("demo-0", true, 1));
+        Awaitility.await().until(() -> founder.status().ready());
+        RaftNode second = start(volume("demo-1", false, 1));
+        admit(founder, second);
+        RaftNode leader = leader();
+
+        List<AppendEntriesRequestProto> sent = failFirstRequestTo(leader == founder ? second : founder);
+        Awaitility.await().atMost(TestCluster.PATIENCE).until(() -> sent.size() > 1);
+
+        assertThat(join(founder, "after").incarnation()).isPositive();
+        assertThat(sent).noneMatch(AppendEntriesRequestProto::getInitializing);
+    }
+
+    /** Returns the requests to this node from now on, including the one that fails. */
+    private static List<AppendEntriesRequestProto> failFirstRequestTo(RaftNode follower) {
+        List<AppendEntriesRequestProto> sent = new CopyOnWriteArrayList<>();
+        String peerId = follower.self().peerId();
+        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
+            if (arguments[0] instanceof AppendEntriesRequestProto request
+                    && request.getServerRequest().getReplyId().toStringUtf8().equals(peerId)) {
+                sent.add(request);
+                if (sent.size() == 1) {
+                    throw new IllegalStateException("the test fails this appender");
+                }
+            }
+            return false;
+        });
+        return sent;
     }
 
     @Test

@@ -1,0 +1,171 @@
+package io.groupmembership.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.testing.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test plays a leader that has decided to admit a node, and then falls silent. */
+@Tag("slow")
+class JoiningNodeTest {
+    private static final long TERM = 1;
+
+    /** Twice the longest election timeout. */
+    private static final Duration SILENCE = Duration.ofMillis(1_200);
+
+    private static final RaftPeer LEADER = RaftPeer.newBuilder()
+            .setId("node-1." + UUID.randomUUID())
+            .setAddress("127.0.0.1:1")
+            .build();
+
+    private final List<String> ends = new CopyOnWriteArrayList<>();
+    private RaftNode joiner;
+    private RaftServer.Division division;
+    private RaftPeer self;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void catchUp(@TempDir Path data) throws Exception {
+        String clusterId = UUID.randomUUID().toString();
+        ClusterFile.Node node = new ClusterFile.Node(
+                "node-2",
+                "node-2." + UUID.randomUUID(),
+                "127.0.0.1",
+                1,
+                FreePorts.next(),
+                FreePorts.next(),
+                1,
+                1,
+                FreePorts.next());
+        NodeIdentity identity = NodeIdentity.ofClusterFile(data, new ClusterFile(clusterId, "demo", List.of()), node);
+        joiner = new RaftNode(identity, TestCluster.settings(identity), Optional.empty(), (_, line) -> ends.add(line));
+        joiner.start();
+        division = joiner.division().orElseThrow();
+        self = PeerNames.peer(identity.self());
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", identity.self().peerPort())
+                .usePlaintext()
+                .build();
+        assertThat(send(configuration(0, LEADER).setInitializing(true))).isEqualTo(AppendResult.SUCCESS);
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        joiner.stop(Duration.ofMillis(200));
+    }
+
+    @Test
+    void aHeartbeatThatOvertakesItsAdmissionDoesNotEndIt() throws Exception {
+        assertThat(send(after(0))).isEqualTo(AppendResult.SUCCESS);
+
+        assertWaitsForItsAdmission();
+    }
+
+    @Test
+    void anAdmissionBehindAGapDoesNotEndIt() throws Exception {
+        assertThat(send(configuration(2, LEADER, self))).isEqualTo(AppendResult.INCONSISTENCY);
+
+        assertWaitsForItsAdmission();
+    }
+
+    /** Ratis sends the configuration before it records that the node has caught up. */
+    @Test
+    void itTakesPartOnceItIsAdmittedAlthoughTheLeaderSaysThatItIsInitializing() throws Exception {
+        assertThat(send(configuration(1, LEADER, self).setInitializing(true))).isEqualTo(AppendResult.SUCCESS);
+
+        awaitCandidate();
+    }
+
+    private void assertWaitsForItsAdmission() throws Exception {
+        Thread.sleep(SILENCE);
+        assertThat(ends).isEmpty();
+
+        assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
+
+        awaitCandidate();
+    }
+
+    private void awaitCandidate() {
+        await("it stands for election without another request")
+                .atMost(TestCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> division.getInfo().isCandidate());
+        assertThat(ends).isEmpty();
+    }
+
+    private AppendEntriesRequestProto.Builder configuration(long index, RaftPeer... peers) {
+        return after(index - 1)
+                .addEntries(LogProtoUtils.toLogEntryProto(
+                        ServerImplUtils.newRaftConfiguration(List.of(peers), List.of(), index, List.of(), List.of()),
+                        TERM,
+                        index));
+    }
+
+    private AppendEntriesRequestProto.Builder after(long index) {
+        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(LEADER.getId().toByteString())
+                        .setReplyId(self.getId().toByteString())
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(division.getGroup().getGroupId().toByteString())))
+                .setLeaderTerm(TERM)
+                .setLeaderCommit(-1);
+        return index < 0
+                ? request
+                : request.setPreviousLog(
+                        TermIndexProto.newBuilder().setTerm(TERM).setIndex(index));
+    }
+
+    private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
+        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+        StreamObserver<AppendEntriesRequestProto> requests = RaftServerProtocolServiceGrpc.newStub(channel)
+                .appendEntries(new StreamObserver<>() {
+                    @Override
+                    public void onNext(AppendEntriesReplyProto answer) {
+                        reply.complete(answer);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        reply.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        requests.onNext(request.build());
+        AppendResult result =
+                reply.get(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS).getResult();
+        requests.onCompleted();
+        return result;
+    }
+}
