@@ -39,6 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 class NodesCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** The tests assert who leads, and five new JVMs on a busy machine can miss the default timeout. */
+    private static final String PATIENT = "-XX:-UsePerfData -Dgm.election-timeout=1s";
+
     @TempDir
     Path directory;
 
@@ -113,7 +116,10 @@ class NodesCommandIT {
     }
 
     private GmRun gm(String... arguments) throws IOException, InterruptedException {
-        return GmRun.of(directory, Map.of("GM_SERVER", url(1) + "," + url(2) + "," + url(3)), arguments);
+        return GmRun.of(
+                directory,
+                Map.of("GM_SERVER", url(1) + "," + url(2) + "," + url(3), "GM_NODE_JAVA_OPTIONS", PATIENT),
+                arguments);
     }
 
     private String done(String... arguments) throws IOException, InterruptedException {
