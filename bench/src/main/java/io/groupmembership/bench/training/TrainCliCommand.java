@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import picocli.CommandLine.Option;
 /** Runs each command of gm once with simulated answers, in a JVM that records which classes it loads. */
 @Command(name = "cli", description = "Run every command once with simulated answers.")
 final class TrainCliCommand implements Callable<Integer> {
+    /** Long, because the machine may be busy. */
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+
     private static final String REHEARSAL = """
             groups
             groups -A -o json
@@ -65,7 +69,13 @@ final class TrainCliCommand implements Callable<Integer> {
             try (Writer commandLines = rehearsal.outputWriter()) {
                 commandLines.write(REHEARSAL);
             }
-            int status = rehearsal.waitFor();
+            if (!rehearsal.waitFor(LIMIT)) {
+                rehearsal.descendants().forEach(ProcessHandle::destroyForcibly);
+                rehearsal.destroyForcibly();
+                throw new CliFailure(
+                        ExitCode.ERROR, "the rehearsal of gm did not end within " + LIMIT.toMinutes() + " minutes");
+            }
+            int status = rehearsal.exitValue();
             if (status != ExitCode.OK) {
                 throw new CliFailure(ExitCode.ERROR, "the rehearsal of gm exited with status " + status);
             }
