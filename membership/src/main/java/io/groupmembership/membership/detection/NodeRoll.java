@@ -143,6 +143,7 @@ public class NodeRoll {
         long others = nodes.stream()
                 .filter(other -> other.live() && other.slot() != node.slot())
                 .count();
+        // both limits allow the same rate of returns, which leaves another node time to remove a member
         boolean tooSoon = last == null
                 ? earlier.twiceWithin(node.nodeId(), 4 * patienceNanos, nowNanos)
                 : last.staySinceNanos() != stay.sinceNanos() && nowNanos - last.atNanos() < 2 * patienceNanos;

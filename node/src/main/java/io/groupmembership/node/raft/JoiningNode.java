@@ -22,7 +22,8 @@ import org.apache.ratis.util.LifeCycle;
  * <p>In Ratis 3.3.0, the first request that is not marked as initializing starts the timer, and lets the node vote.
  * That can be too early, because a heartbeat can overtake the configuration. If the timer then expires, the node
  * assumes that it was removed, and shuts down ({@code LeaderElection.Result.NOT_IN_CONF}). It can also be too late:
- * the configuration may still be marked, and the leader may fail after it. In both cases, the others count on a node that does not vote.
+ * the configuration may still be marked, and the leader may fail after it. In both cases, the others count on a node
+ * that does not vote.
  */
 record JoiningNode(Supplier<RaftServer> server) implements ServerInterceptor {
     @Override
