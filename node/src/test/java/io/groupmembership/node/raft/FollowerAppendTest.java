@@ -15,11 +15,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
@@ -148,19 +146,12 @@ class FollowerAppendTest {
         RaftNode follower = cluster.node("node-1");
         RaftServer server = follower.server().orElseThrow();
         RaftServer.Division division = follower.division().orElseThrow();
-        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(
-                                ByteString.copyFromUtf8(cluster.member("node-2").peerId()))
-                        .setReplyId(division.getId().getRaftPeerIdProto().getId())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(division.getGroup().getGroupId().toByteString())))
+        RaftPeerId leader = RaftPeerId.valueOf(cluster.member("node-2").peerId());
+        AppendEntriesRequestProto.Builder request = new LeaderRequests(leader, division)
+                .after(TERM, entry.getIndex() - 1)
                 .setLeaderTerm(leaderTerm)
                 .setLeaderCommit(committed)
                 .addEntries(entry);
-        if (entry.getIndex() > 0) {
-            request.setPreviousLog(TermIndexProto.newBuilder().setTerm(TERM).setIndex(entry.getIndex() - 1));
-        }
         CompletableFuture<AppendEntriesReplyProto> reply =
                 ((RaftServerAsynchronousProtocol) server).appendEntriesAsync(request.build());
         return reply.get(20, TimeUnit.SECONDS).getResult();

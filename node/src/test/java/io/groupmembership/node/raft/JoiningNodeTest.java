@@ -17,9 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -131,18 +128,10 @@ class JoiningNodeTest {
     }
 
     private AppendEntriesRequestProto.Builder after(long index) {
-        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(LEADER.getId().toByteString())
-                        .setReplyId(self.getId().toByteString())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(division.getGroup().getGroupId().toByteString())))
+        return new LeaderRequests(LEADER.getId(), division)
+                .after(TERM, index)
                 .setLeaderTerm(TERM)
                 .setLeaderCommit(-1);
-        return index < 0
-                ? request
-                : request.setPreviousLog(
-                        TermIndexProto.newBuilder().setTerm(TERM).setIndex(index));
     }
 
     private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
