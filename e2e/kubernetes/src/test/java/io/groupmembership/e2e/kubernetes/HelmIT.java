@@ -245,9 +245,14 @@ class HelmIT {
         assertThatThrownBy(() -> system("--set", "operator.replica=3")).hasMessageContaining("replica");
     }
 
+    /** The tests install fewer pods than the default, and a different number is a conflict. */
     @Test
     void anApiServerThatHasTheManifestsTakesTheChartsWithoutAConflict() {
-        String charts = system("--set", "networkPolicies.enabled=true")
+        String replicas = "operator.replicas=%d,webhook.replicas=%d"
+                .formatted(
+                        SystemDeployment.operator().usualReplicas(),
+                        SystemDeployment.webhook().usualReplicas());
+        String charts = system("--set", "networkPolicies.enabled=true", "--set", replicas)
                 + helm.template(Helm.chart("groupmembership-crds"), SYSTEM);
 
         assertThat(applyAsHelm(charts, "name"))
