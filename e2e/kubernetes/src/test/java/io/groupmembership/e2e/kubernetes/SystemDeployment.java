@@ -1,8 +1,8 @@
 package io.groupmembership.e2e.kubernetes;
 
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -42,12 +42,7 @@ record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
     /** Waits until so many of its pods are there and ready. */
     void scale(int replicas) {
         kubectl("scale", "deployment", name, "--replicas=" + replicas);
-        Awaitility.await(name + " has " + replicas)
-                .atMost(Namespace.PATIENCE)
-                .until(() -> pods().size() == replicas
-                        && pods().stream()
-                                .flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
-                                .allMatch(ContainerStatus::getReady));
+        awaitPods(replicas);
     }
 
     /** Changes its environment, and waits until its pods have it; {@code NAME=value}, or {@code NAME-} for none. */
@@ -55,6 +50,16 @@ record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
         kubectl(Stream.concat(Stream.of("set", "env", "deployment", name), Stream.of(variables))
                 .toArray(String[]::new));
         kubectl("rollout", "status", "deployment", name, Namespace.TIMEOUT);
+        // a roll-out counts as complete while its old pods are still terminating
+        awaitPods(usualReplicas);
+    }
+
+    private void awaitPods(int replicas) {
+        Awaitility.await(name + " has " + replicas)
+                .atMost(Namespace.PATIENCE)
+                .until(
+                        this::pods,
+                        pods -> pods.size() == replicas && pods.stream().allMatch(Readiness::isPodReady));
     }
 
     private List<Pod> pods() {
