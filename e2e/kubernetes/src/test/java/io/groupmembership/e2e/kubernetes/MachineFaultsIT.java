@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
@@ -120,7 +121,7 @@ class MachineFaultsIT {
         // before its lease has begun there is nothing to wait out
         namespace.await(
                 "its application runs",
-                () -> namespace.pods("app", "ordered").stream().allMatch(this::isReady));
+                () -> namespace.pods("app", "ordered").stream().allMatch(Readiness::isPodReady));
         kubernetes.kubectl("uncordon", Machine.SERVER);
         kubernetes.kubectl("cordon", machine.name());
         Group group = new Group(nodes, namespace.name(), "ordered");
@@ -198,7 +199,7 @@ class MachineFaultsIT {
             clock.await("the leader's Service leads to the leader", () -> leadsTo(LEADING, leader));
             clock.await(
                     "Kubernetes: its pods not ready",
-                    () -> namespace.pods("app", "far").stream().noneMatch(this::isReady));
+                    () -> namespace.pods("app", "far").stream().noneMatch(Readiness::isPodReady));
             clock.await("Kubernetes: out of an ordinary Service", () -> leadsTo(ORDINARY, near));
         } finally {
             mend.run();
@@ -267,12 +268,6 @@ class MachineFaultsIT {
 
     private boolean leadsTo(String service, Set<String> pods) {
         return namespace.endpoints(service).equals(pods);
-    }
-
-    private boolean isReady(Pod pod) {
-        return pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready")
-                        && condition.getStatus().equals("True"));
     }
 
     private static boolean sidecarRuns(Pod pod) {
