@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -120,11 +121,7 @@ class MemberRunsIT {
         namespace.await("the ready one leads", () -> leaderOf("ledger").equals(last));
         namespace.kubectl("exec", pods.getFirst(), "-c", "app", "--", "touch", "/dev/shm/ready");
         namespace.await(
-                "both are ready",
-                () -> namespace.pods("app", "ledger").stream()
-                        .allMatch(pod -> pod.getStatus().getConditions().stream()
-                                .anyMatch(condition -> condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True"))));
+                "both are ready", () -> namespace.pods("app", "ledger").stream().allMatch(Readiness::isPodReady));
         assertThat(leaderOf("ledger")).as("it goes on").isEqualTo(last);
 
         namespace.kubectl("annotate", "pod", last, "groupmembership.io/drain=true");
