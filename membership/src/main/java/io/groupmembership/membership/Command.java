@@ -107,6 +107,12 @@ public sealed interface Command {
         /** Sent by the member itself: it has given up the lead and its application knows, or it may lead again. */
         record Leads(boolean willing) implements Amendment {}
 
+        /**
+         * Sent by the member itself: it gives up the lead that it had with this token, and its application knows. Has
+         * no effect on a later token, so the request may be repeated or arrive late.
+         */
+        record GivesUp(long token) implements Amendment {}
+
         /** All of its metadata. */
         record Described(Map<String, String> metadata) implements Amendment {}
     }
@@ -117,6 +123,8 @@ public sealed interface Command {
      * @param recoveryEpoch the number of forced recoveries, including this one
      * @param provenIncarnation the highest that the survivor knew to be committed. Later joins in its log may never
      *     have been committed: the lost majority may have given the same incarnations to others
+     * @param renewsTokens whether members with a lease must join again, and the others get new orders. False only in
+     *     the form that nodes below {@link FormatLevel#TOKENS} can read
      */
-    record Recover(long recoveryEpoch, long provenIncarnation) implements Command {}
+    record Recover(long recoveryEpoch, long provenIncarnation, boolean renewsTokens) implements Command {}
 }

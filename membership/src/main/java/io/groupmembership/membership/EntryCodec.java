@@ -137,8 +137,8 @@ public final class EntryCodec {
             }
             case Command.NodeDown(String nodeId, int liveness) ->
                 out.putByte(8).putString(nodeId, TEXT_BYTES).putSize(liveness);
-            case Command.Recover(long recoveryEpoch, long provenIncarnation) ->
-                out.putByte(9)
+            case Command.Recover(long recoveryEpoch, long provenIncarnation, boolean renewsTokens) ->
+                out.putByte(renewsTokens ? 15 : 9)
                         .putSize(Math.toIntExact(recoveryEpoch), MembershipState.MAX_RECOVERY_EPOCH)
                         .putLong(provenIncarnation);
             case Command.Tick(List<Command.Beat> beats) -> {
@@ -186,6 +186,7 @@ public final class EntryCodec {
             case Command.Amendment.Drained(boolean drained) -> out.putByte(0).putBoolean(drained);
             case Command.Amendment.Ready(boolean ready) -> out.putByte(1).putBoolean(ready);
             case Command.Amendment.Leads(boolean willing) -> out.putByte(2).putBoolean(willing);
+            case Command.Amendment.GivesUp(long token) -> out.putByte(4).putLong(token);
             case Command.Amendment.Described(Map<String, String> metadata) -> {
                 out.putByte(3).putSize(metadata.size(), Limits.METADATA_BYTES);
                 new TreeMap<>(metadata)
@@ -202,6 +203,7 @@ public final class EntryCodec {
             case 1 -> new Command.Amendment.Ready(in.getBoolean());
             case 2 -> new Command.Amendment.Leads(in.getBoolean());
             case 3 -> new Command.Amendment.Described(MemberSpec.readMetadata(in));
+            case 4 -> new Command.Amendment.GivesUp(in.getLong());
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
     }
@@ -235,7 +237,7 @@ public final class EntryCodec {
                 new Command.NodeUp(
                         in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), readHashKey(in));
             case 8 -> new Command.NodeDown(in.getString(TEXT_BYTES), in.getSize(Integer.MAX_VALUE));
-            case 9 -> new Command.Recover(in.getSize(MembershipState.MAX_RECOVERY_EPOCH), in.getLong());
+            case 9, 15 -> new Command.Recover(in.getSize(MembershipState.MAX_RECOVERY_EPOCH), in.getLong(), tag == 15);
             case 10 -> {
                 int count = in.getSize(NodeTable.MAX_NODES);
                 List<Command.Beat> beats = new ArrayList<>(count);

@@ -10,7 +10,7 @@ import java.util.List;
  * @param term the latest term that the node knows
  * @param commitIndex the commit index, if the node leads in this term and has committed an entry of it; otherwise
  *     {@link #NOT_LEADING}
- * @param readsAmendments whether the node can read commands for which {@link MembershipState#isAmending} is true
+ * @param readsAmendments whether the node can read commands of {@link FormatLevel#AMENDMENTS}
  */
 public record LogPosition(List<String> voters, long term, long commitIndex, boolean readsAmendments) {
     public static final long NOT_LEADING = -1;

@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.HeartbeatMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,16 @@ public record Member(
     /** The member with the smallest order leads; with {@link Leading#NEVER} it never leads. */
     public long leadOrder() {
         return leading == null ? incarnation : leading.order();
+    }
+
+    /** Whether it is drained or not ready, and so must not lead. */
+    public boolean isHeldBack() {
+        return leading != null && leading.isHeldBack();
+    }
+
+    /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */
+    public boolean hasLease() {
+        return spec.mode() == HeartbeatMode.UDP;
     }
 
     public String memberId() {

@@ -50,7 +50,7 @@ final class MemberCodec {
             out.putBoolean(group.ownPolicy().isPresent());
             group.ownPolicy().ifPresent(policy -> EntryCodec.write(out, policy));
             out.putSize(group.members().size());
-            group.members().forEach(member -> writeLiving(out, member, state.amends()));
+            group.members().forEach(member -> writeLiving(out, member, state.writesLeading()));
         }
     }
 

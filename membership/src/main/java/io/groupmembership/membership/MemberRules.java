@@ -2,7 +2,6 @@ package io.groupmembership.membership;
 
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +54,7 @@ class MemberRules {
             if (next.isNew(current) || !mayReplace(joiner, current)) {
                 return new Result.Refused(Refusal.OTHER_INSTANCE, current.incarnation());
             }
-            if (hasLease(current)) {
+            if (current.hasLease()) {
                 LeaveReason reason = current.revocation() == null
                         ? LeaveReason.REPLACED
                         : current.revocation().reason();
@@ -83,11 +82,6 @@ class MemberRules {
                         .isPresent();
     }
 
-    /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */
-    private static boolean hasLease(Member member) {
-        return member.spec().mode() == HeartbeatMode.UDP;
-    }
-
     /**
      * Ends a membership once its lease has surely expired, because the member may believe in it until then. When the
      * monitor applies this, it stops confirming the member, waits until the granted lease has expired, and then
@@ -102,7 +96,7 @@ class MemberRules {
 
     Result revoke(Command.Revoke revoke, Applying applying) {
         return of(revoke.group(), revoke.memberId(), revoke.incarnation(), applying, (member, next) -> {
-            if (!hasLease(member)) {
+            if (!member.hasLease()) {
                 end(member, LeaveReason.EVICTED, Evidence.NONE, next);
                 return new Result.Left(member.incarnation(), next.number());
             }
@@ -138,7 +132,7 @@ class MemberRules {
      */
     Result leave(Command.Leave leave, Applying applying) {
         return of(leave.group(), leave.memberId(), leave.incarnation(), applying, (member, next) -> {
-            if (leave.incarnation().isEmpty() && hasLease(member)) {
+            if (leave.incarnation().isEmpty() && member.hasLease()) {
                 return evict(member, next);
             }
             end(member, LeaveReason.LEFT, Evidence.NONE, next);
@@ -201,9 +195,15 @@ class MemberRules {
                 holdBack(member, new Leading(leading.drained(), !ready, leading.order()), next);
             case Command.Amendment.Leads(boolean willing) ->
                 willing ? member.leading(inOrder(leading)) : member.leading(leading.inOrder(Leading.NEVER));
+            case Command.Amendment.GivesUp(long token) ->
+                isPresentToken(token, leading) ? member.leading(leading.inOrder(Leading.NEVER)) : member;
             case Command.Amendment.Described(var metadata) ->
                 member.as(member.spec().withMetadata(metadata));
         };
+    }
+
+    boolean isPresentToken(long token, Leading leading) {
+        return token == leading.order();
     }
 
     /**
@@ -219,7 +219,7 @@ class MemberRules {
     }
 
     boolean mayBelieveToLead(Member member, GroupState group) {
-        return hasLease(member)
+        return member.hasLease()
                 && group.leads()
                         .filter(leader -> leader.incarnation() == member.incarnation())
                         .isPresent();

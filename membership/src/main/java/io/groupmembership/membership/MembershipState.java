@@ -34,7 +34,7 @@ public final class MembershipState {
     private final BatchResults batchResults = new BatchResults();
     private final RequestResults requestResults = new RequestResults();
     private long appliedIndex;
-    private boolean amends;
+    private FormatLevel level = FormatLevel.LEASES;
 
     /** The initial state of a cluster. */
     public MembershipState(UUID clusterId) {
@@ -127,7 +127,7 @@ public final class MembershipState {
     }
 
     private Result apply(Command command, Applying applying) {
-        amends |= isAmending(command);
+        raiseLevel(FormatLevel.of(command));
         return switch (command) {
             case Command.Join join -> members.join(join, applying);
             case Command.Leave leave -> members.leave(leave, applying);
@@ -144,17 +144,6 @@ public final class MembershipState {
             case Command.Recover recover -> recovery.recover(recover, applying);
             case Command.Amend amend -> members.amend(amend, applying);
         };
-    }
-
-    /**
-     * Whether nodes before version 3 of the {@link Snapshot} can't read this command. It is proposed only if the cluster
-     * has no such node.
-     */
-    public static boolean isAmending(Command command) {
-        return command instanceof Command.Amend
-                || (command instanceof Command.Join join
-                        && join.joiners().stream()
-                                .anyMatch(joiner -> joiner.spec().leadsWhenReady()));
     }
 
     // ---- reading
@@ -224,6 +213,26 @@ public final class MembershipState {
     /** The longest lease that any group grants its members now. */
     public long longestLeaseMillis() {
         return tables.groups().longestLeaseMillis();
+    }
+
+    /**
+     * Whether the cluster has begun anew, by a restore or a forced recovery, and no member with a lease has joined
+     * since. Then members of the earlier cluster may still hold leases that this state knows nothing of. So a node
+     * admits no member with a lease until it has run for {@link #longestLeaseMillis}. Takes time proportional to the
+     * number of members.
+     */
+    public boolean mayHaveEarlierLeases() {
+        if (recoveryEpoch() == 0) {
+            return false;
+        }
+        for (GroupState group : tables.groups().all()) {
+            for (Member member : group.members().inOrder()) {
+                if (member.hasLease()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** All groups, by namespace and name. */
@@ -319,15 +328,22 @@ public final class MembershipState {
         }
     }
 
-    /** Whether the log has commands for which {@link #isAmending} is true, which proves that all nodes support them. */
-    public boolean amends() {
-        return amends;
+    /** The level of the formats in this cluster's log, which proves that all its nodes know that level. */
+    public FormatLevel level() {
+        return level;
     }
 
     // ---- for the snapshot
 
-    void setAmends(boolean as) {
-        amends = as;
+    void raiseLevel(FormatLevel needed) {
+        if (!level.includes(needed)) {
+            level = needed;
+        }
+    }
+
+    /** Whether members are written with their {@link Leading}. */
+    boolean writesLeading() {
+        return level.includes(FormatLevel.AMENDMENTS);
     }
 
     long joinCounter() {
@@ -345,6 +361,11 @@ public final class MembershipState {
     void restore(GroupState group) {
         tables.groups().restore(group);
         group.members().forEach(member -> tables.nodes().addLoad(member.monitorSlot(), 1));
+    }
+
+    /** The member that leads the group now. */
+    public Optional<Member> leader(GroupKey key) {
+        return tables.groups().find(key).flatMap(GroupState::leads);
     }
 
     /** The member that has this memberId in the group now. */

@@ -1,5 +1,7 @@
 package io.groupmembership.membership;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -11,6 +13,11 @@ final class RecoveryRule {
      */
     private static final Evidence UNPROVEN = new Evidence(
             -1, List.of(new Evidence.Probe("recovery", "log", "the join was not known to be agreed on")), Map.of());
+
+    private static final Evidence LEASE_OVER = new Evidence(
+            -1,
+            List.of(new Evidence.Probe("recovery", "log", "the cluster continued from one node: join again")),
+            Map.of());
 
     private final Tables tables;
     private final BatchResults batchResults;
@@ -24,8 +31,15 @@ final class RecoveryRule {
 
     /**
      * The lost majority may have committed entries that this state does not have. So all further numbers are larger
-     * than any that those entries can have used. Members stay, except those whose joins were perhaps never committed:
-     * others may have the same incarnations, so no remembered answer may return them again.
+     * than any that those entries can have used.
+     *
+     * <ol>
+     *   <li>Members whose joins were perhaps never committed are removed: others may have the same incarnations, so no
+     *       remembered answer may return them again.
+     *   <li>The lead may have moved on in the lost entries, so every token in this state may be outdated. Members with
+     *       a lease are removed too: the survivor has waited for their leases, and their agents join again.
+     *   <li>The other members stay, because nothing would join them again. They get new orders, in the same sequence.
+     * </ol>
      */
     Result recover(Command.Recover recover, Applying applying) {
         if (recover.recoveryEpoch() <= tables.numbers().recoveryEpoch()) {
@@ -37,14 +51,24 @@ final class RecoveryRule {
         tables.store().raiseVersions(floor);
         tables.history().forgetAll(floor);
         batchResults.forgetAll();
-        requestResults.forgetUnproven(recover.provenIncarnation());
+        requestResults.forgetUnproven(recover.renewsTokens() ? 0 : recover.provenIncarnation());
         for (GroupState group : tables.groups().all()) {
             group.raiseView(floor);
             NextView next = new NextView(tables, group, applying);
+            List<Member> renewed = new ArrayList<>();
             for (Member member : group.members().toArray()) {
                 if (Math.max(member.incarnation(), member.leadOrder()) > recover.provenIncarnation()) {
                     next.remove(member, LeaveReason.EVICTED, UNPROVEN);
+                } else if (recover.renewsTokens() && member.hasLease()) {
+                    next.remove(member, LeaveReason.EVICTED, LEASE_OVER);
+                } else if (recover.renewsTokens() && member.leadOrder() != Leading.NEVER) {
+                    renewed.add(member);
                 }
+            }
+            renewed.sort(Comparator.comparingLong(Member::leadOrder));
+            for (Member member : renewed) {
+                next.amend(
+                        member.leading(member.orUsual().inOrder(tables.numbers().nextIncarnation())));
             }
             next.install();
         }

@@ -54,7 +54,7 @@ public final class Restoration {
                 new ChangeHistory(numbers.of(backup.appliedIndex())),
                 store,
                 MembershipState.Rules.USUAL);
-        state.setAmends(backup.amends());
+        state.raiseLevel(backup.level());
         backup.removalRecords().all().forEach(state.removalRecords()::add);
         for (GroupState group : backup.groupStates()) {
             state.restore(withoutMembers(group, floor, backup, atMillis));

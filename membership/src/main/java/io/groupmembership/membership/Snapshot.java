@@ -22,7 +22,7 @@ import java.util.zip.CheckedOutputStream;
  * The encoding of the whole state, for snapshots on disk or sent to another node. Equal states have equal bytes.
  *
  * <pre>
- * "GMSNAP" (6 bytes), a zero, the version (1 byte): 3 with amended members, else 2, so that older nodes read it
+ * "GMSNAP" (6 bytes), a zero, the version (1 byte): that of the state's {@link FormatLevel}
  * body: identity and counters, nodes, groups with members, history, removals, results, key-value entries
  * CRC-32C of all before it (8 bytes)
  * </pre>
@@ -35,9 +35,6 @@ public final class Snapshot {
     private static final int FIRST_VERSION = 1;
     static final int WITH_LEASES = 2;
 
-    /**
-     * The log of such a state also has commands that older nodes can't read, see {@link MembershipState#isAmending}.
-     */
     static final int WITH_AMENDMENTS = 3;
 
     private static final int TEXT_BYTES = 4_096;
@@ -51,7 +48,7 @@ public final class Snapshot {
         try {
             WireWriter out = new WireWriter(checked);
             out.putRaw(MAGIC, 0, MAGIC.length);
-            out.putByte(state.amends() ? WITH_AMENDMENTS : WITH_LEASES);
+            out.putByte(state.level().snapshotVersion());
             writeBody(out, state);
             out.flush();
         } catch (UncheckedIOException e) {
@@ -142,9 +139,10 @@ public final class Snapshot {
     }
 
     private static void refuseOtherVersion(int version) {
-        if (version < FIRST_VERSION || version > WITH_AMENDMENTS) {
+        int latest = FormatLevel.LATEST.snapshotVersion();
+        if (version < FIRST_VERSION || version > latest) {
             throw new CorruptDataException("a snapshot of version " + version + ", but this node reads " + FIRST_VERSION
-                    + " to " + WITH_AMENDMENTS + ": a newer node wrote it");
+                    + " to " + latest + ": a newer node wrote it");
         }
     }
 
@@ -187,7 +185,7 @@ public final class Snapshot {
         nodes.movedAt(appliedIndex);
         MembershipState state = new MembershipState(
                 clusterId, recoveryEpoch, joinCounter, viewFloor, appliedIndex, nodes, history, store, rules);
-        state.setAmends(version >= WITH_AMENDMENTS);
+        state.raiseLevel(FormatLevel.ofSnapshot(version));
         for (int left = in.getSize(Limits.GROUPS); left > 0; left--) {
             state.restore(MemberCodec.readGroup(in, nodes.slots(), version));
         }
@@ -215,10 +213,10 @@ public final class Snapshot {
         writeMembers(out, change.joined(), change.group(), state);
         out.putSize(change.left().size());
         change.left().forEach(left -> {
-            MemberCodec.write(out, left.member(), state.amends());
+            MemberCodec.write(out, left.member(), state.writesLeading());
             out.putByte(left.reason().ordinal());
         });
-        if (state.amends()) {
+        if (state.writesLeading()) {
             writeMembers(out, change.amended(), change.group(), state);
         }
     }
@@ -232,9 +230,9 @@ public final class Snapshot {
                     .isPresent();
             out.putBoolean(living);
             if (living) {
-                MemberCodec.writeAssignment(out, member, state.amends());
+                MemberCodec.writeAssignment(out, member, state.writesLeading());
             } else {
-                MemberCodec.write(out, member, state.amends());
+                MemberCodec.write(out, member, state.writesLeading());
             }
         });
     }

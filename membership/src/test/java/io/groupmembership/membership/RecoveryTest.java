@@ -113,6 +113,6 @@ class RecoveryTest {
     }
 
     private Result recover(long epoch, long provenIncarnation) {
-        return cluster.apply(new Command.Recover(epoch, provenIncarnation));
+        return cluster.apply(new Command.Recover(epoch, provenIncarnation, false));
     }
 }

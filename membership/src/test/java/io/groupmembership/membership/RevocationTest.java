@@ -467,7 +467,7 @@ class RevocationTest {
         Command join = new Command.Join(PAYMENTS, List.of(new Joiner(agent("a", 2), OptionalLong.of(unproven))));
         assertThat(cluster.applyKeyed(1, 1, join)).isEqualTo(new Result.Joins(List.of(new Revoked(unproven))));
 
-        cluster.apply(new Command.Recover(1, proven));
+        cluster.apply(new Command.Recover(1, proven, false));
 
         assertThat(cluster.ids(PAYMENTS)).containsExactly("b");
         assertThat(((Result.Joins) cluster.applyKeyed(1, 1, join)).results())

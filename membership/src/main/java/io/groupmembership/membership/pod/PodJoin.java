@@ -80,11 +80,6 @@ public sealed interface PodJoin {
                 .orElse(new Fate.Lives());
     }
 
-    /** Whether the goodbye of the pod's agent also means that the application has ended. */
-    static boolean speaksForApplication(PodSeen pod, MemberSpec member) {
-        return pod.deleting() || fate(pod, member) instanceof Fate.Ended;
-    }
-
     /** Whether a member is this pod, and not another pod with its name. */
     static boolean isOf(MemberSpec member, PodSeen pod) {
         return pod.uid().equals(member.metadata().get(PodRun.POD_UID));

@@ -2,6 +2,7 @@ package io.groupmembership.membership.pod;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What the API server says about a pod, as far as it shows whether its application runs.
@@ -9,7 +10,8 @@ import java.util.Optional;
  * @param group the group in its label; empty without the label
  * @param injected whether it has a sidecar that the webhook put into it
  * @param startsAsMember whether its containers start only once the sidecar is a member, as with older webhooks
- * @param deleting whether it is being deleted
+ * @param graceLeftSeconds if it is being deleted: the rest of its grace period by the clock of the API server, which
+ *     is negative once it is over
  * @param restarts whether its containers are restarted whatever their exit code
  * @param containers the containers that make up the member
  * @param leadsWhenReady whether it may lead its group only while it is ready
@@ -21,11 +23,15 @@ public record PodSeen(
         Optional<String> group,
         boolean injected,
         boolean startsAsMember,
-        boolean deleting,
+        OptionalLong graceLeftSeconds,
         boolean restarts,
         List<Container> containers,
         boolean leadsWhenReady,
         long sinceSeconds) {
+    public boolean deleting() {
+        return graceLeftSeconds.isPresent();
+    }
+
     /**
      * @param runningId the id of the container that runs; empty if none does
      * @param waitsFor why none runs, in Kubernetes' terms

@@ -20,8 +20,7 @@ import java.util.Optional;
  *       incarnation.
  *   <li>The membership also ends with its lease if the container had ended before the agent asked to join. Kubernetes'
  *       data may be some seconds old, so the next run may have joined under the name of this one.
- *   <li>An agent's goodbye counts only if its application has ended too, or if the pod is being deleted: then the
- *       kubelet ends the sidecar last, and reports the application's end later.
+ *   <li>An agent's goodbye counts only if its application has ended too: see {@link PodGoodbye}.
  * </ol>
  */
 public final class RunRule {

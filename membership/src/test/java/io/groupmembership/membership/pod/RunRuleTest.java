@@ -8,6 +8,7 @@ import io.groupmembership.membership.pod.RunRule.Fate;
 import io.groupmembership.membership.pod.RunRule.Standing;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class RunRuleTest {
@@ -27,7 +28,15 @@ class RunRuleTest {
 
     private static PodSeen pod(Container... containers) {
         return new PodSeen(
-                "uid", Optional.of("payments"), true, false, false, true, List.of(containers), false, CREATED);
+                "uid",
+                Optional.of("payments"),
+                true,
+                false,
+                OptionalLong.empty(),
+                true,
+                List.of(containers),
+                false,
+                CREATED);
     }
 
     private static Fate fate(PodSeen pod, String run) {
@@ -67,7 +76,8 @@ class RunRuleTest {
 
     @Test
     void aCopyWithoutTheLabelIsNoMemberThoughItRuns() {
-        PodSeen copy = new PodSeen("uid", Optional.empty(), true, false, false, true, List.of(APP_1), false, CREATED);
+        PodSeen copy = new PodSeen(
+                "uid", Optional.empty(), true, false, OptionalLong.empty(), true, List.of(APP_1), false, CREATED);
 
         assertThat(standing(copy))
                 .isInstanceOfSatisfying(
@@ -82,7 +92,7 @@ class RunRuleTest {
                 Optional.of("payments"),
                 true,
                 true,
-                false,
+                OptionalLong.empty(),
                 true,
                 List.of(waiting("PodInitializing")),
                 false,
@@ -93,7 +103,8 @@ class RunRuleTest {
 
     @Test
     void anAgentInAContainerOfItsOwnJoinsAsAnyProcess() {
-        PodSeen plain = new PodSeen("uid", Optional.empty(), false, false, false, true, List.of(), false, CREATED);
+        PodSeen plain = new PodSeen(
+                "uid", Optional.empty(), false, false, OptionalLong.empty(), true, List.of(), false, CREATED);
 
         assertThat(standing(plain)).isEqualTo(new Standing.Unbound());
     }
@@ -142,8 +153,16 @@ class RunRuleTest {
     @Test
     void aJobThatHasDoneItsWorkHasLeftAndAContainerThatIsRestartedHasNot() {
         Container done = waiting("Completed", new End("id-1", "Completed", 0, ENDED));
-        PodSeen job =
-                new PodSeen("uid", Optional.of("payments"), true, false, false, false, List.of(done), false, CREATED);
+        PodSeen job = new PodSeen(
+                "uid",
+                Optional.of("payments"),
+                true,
+                false,
+                OptionalLong.empty(),
+                false,
+                List.of(done),
+                false,
+                CREATED);
 
         assertThat(fate(job, "app=id-1")).isEqualTo(new Fate.Ended(false, "app ended: Completed, exit code 0"));
         assertThat(fate(pod(done), "app=id-1"))

@@ -164,7 +164,7 @@ final class Pod {
                 labelled ? Optional.of(group.name()) : Optional.empty(),
                 true,
                 false,
-                false,
+                OptionalLong.empty(),
                 true,
                 List.of(app),
                 false,

@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.pod.PodJoin;
 import io.groupmembership.membership.pod.PodSeen;
 import io.groupmembership.membership.pod.RunRule.Fate;
@@ -17,7 +18,7 @@ class PodRules {
     }
 
     boolean speaksForApplication(PodSeen pod, MemberSpec member) {
-        return PodJoin.speaksForApplication(pod, member);
+        return PodGoodbye.of(pod, member) == PodGoodbye.ENDED;
     }
 
     /** Whether the node that is asked to join looks at the pod. */

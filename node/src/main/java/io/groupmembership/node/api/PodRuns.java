@@ -1,5 +1,6 @@
 package io.groupmembership.node.api;
 
+import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.Evidence;
@@ -166,7 +167,7 @@ class PodRuns {
     private CompletableFuture<Boolean> hasEnded(GroupKey group, Member member) {
         return pods.look(group.namespace(), member.memberId()).thenApply(look -> switch (look) {
             case Look.Seen(PodSeen pod) ->
-                !PodJoin.isOf(member.spec(), pod) || PodJoin.speaksForApplication(pod, member.spec());
+                PodGoodbye.of(pod, member.spec()) == PodGoodbye.ENDED;
             case Look.Gone _, Look.NotAllowed _ -> true;
             case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
         });

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.EntryCodec;
@@ -262,7 +263,7 @@ public final class RaftNode implements Replica {
         return CompletableFuture.runAsync(
                         () -> {}, CompletableFuture.delayedExecutor(leaseMillis, TimeUnit.MILLISECONDS))
                 .thenCompose(_ -> commit.submit(new Request(
-                        Optional.empty(), new Command.Recover(own.recoveryEpoch(), own.provenIncarnation()))))
+                        Optional.empty(), new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true))))
                 .thenCompose(_ -> commit.barrier())
                 .thenAccept(_ -> epochReached = true);
     }
@@ -368,7 +369,7 @@ public final class RaftNode implements Replica {
         if (now == null) {
             return notStarted();
         }
-        if (!MembershipState.isAmending(request.command()) || holder.read(MembershipState::amends)) {
+        if (holder.read(MembershipState::level).includes(FormatLevel.of(request.command()))) {
             return now.commit.submit(request);
         }
         return new OtherReleases(now.division, now.questions)

@@ -1,5 +1,6 @@
 package io.groupmembership.node.access.kubernetes;
 
+import java.util.OptionalLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.pod.PodSeen;
 import io.groupmembership.protocol.PodRun;
@@ -35,7 +36,9 @@ final class PodReader {
                 text(metadata.path("labels"), PodRun.GROUP_LABEL),
                 injected,
                 injected && startsAsMember(sidecar, named(status.path("initContainerStatuses"), SIDECAR)),
-                metadata.hasNonNull("deletionTimestamp"),
+                metadata.hasNonNull("deletionTimestamp")
+                        ? OptionalLong.of(time(metadata.path("deletionTimestamp")).getEpochSecond() - Instant.now().getEpochSecond())
+                        : OptionalLong.empty(),
                 spec.path("restartPolicy").asText("Always").equals("Always"),
                 containers,
                 text(annotations, PodRun.LEAD_ANNOTATION).equals(Optional.of(PodRun.LEAD_READY)),

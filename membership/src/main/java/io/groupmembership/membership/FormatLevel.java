@@ -1,0 +1,63 @@
+package io.groupmembership.membership;
+
+/**
+ * The formats that a cluster writes into its log and its snapshots. Each level includes those before it, and a node can
+ * take part only if it knows the cluster's level.
+ *
+ * <p>The level is part of the replicated state. It rises with the first log entry that needs a higher one, and never
+ * falls, because that entry stays in the log. So a node proposes such an entry only if all nodes know its level.
+ */
+public enum FormatLevel {
+    /** Joins, leaves, leases and keys. */
+    LEASES(1, 2),
+    /** Members can be changed in place. */
+    AMENDMENTS(2, 3),
+    /** A request to give up the lead names its token, and a forced recovery renews all tokens. */
+    TOKENS(3, 4);
+
+    /** The highest level that this release knows. */
+    public static final FormatLevel LATEST = TOKENS;
+
+    private final int number;
+    private final int snapshotVersion;
+
+    FormatLevel(int number, int snapshotVersion) {
+        this.number = number;
+        this.snapshotVersion = snapshotVersion;
+    }
+
+    /** The lowest level whose nodes can read this command. */
+    public static FormatLevel of(Command command) {
+        return switch (command) {
+            case Command.Amend amend ->
+                amend.amendments().stream().anyMatch(Command.Amendment.GivesUp.class::isInstance) ? TOKENS : AMENDMENTS;
+            case Command.Join join ->
+                join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
+            case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
+            default -> LEASES;
+        };
+    }
+
+    /** The level of the state in a snapshot whose version this release can read. */
+    static FormatLevel ofSnapshot(int version) {
+        for (FormatLevel level : values()) {
+            if (version <= level.snapshotVersion) {
+                return level;
+            }
+        }
+        throw new IllegalArgumentException("unknown snapshot version " + version);
+    }
+
+    /** The number that people and other nodes see. */
+    public int number() {
+        return number;
+    }
+
+    int snapshotVersion() {
+        return snapshotVersion;
+    }
+
+    public boolean includes(FormatLevel other) {
+        return number >= other.number;
+    }
+}
