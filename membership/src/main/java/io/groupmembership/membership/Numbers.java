@@ -1,12 +1,14 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.Limits;
+
 /**
  * Generates numbers that are never reused: each is the recovery epoch, shifted by {@value #EPOCH_SHIFT} bits, plus a
  * count. The two are added, not combined bit by bit, so that numbers stay unique even if a count ever outgrows its
  * bits.
  */
 final class Numbers {
-    static final int EPOCH_SHIFT = 40;
+    static final int EPOCH_SHIFT = Limits.EPOCH_SHIFT;
 
     /** With the shift, numbers stay below 2^53, which every JSON reader can hold. */
     static final int MAX_RECOVERY_EPOCH = (1 << 13) - 1;

@@ -44,5 +44,8 @@ public final class Limits {
     /** Bytes of a request's body. */
     public static final int BODY_BYTES = 4 * 1024 * 1024;
 
+    /** Incarnations, tokens and view numbers have the recovery epoch above this many bits. */
+    public static final int EPOCH_SHIFT = 40;
+
     private Limits() {}
 }

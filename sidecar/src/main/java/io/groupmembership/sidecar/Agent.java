@@ -162,6 +162,7 @@ final class Agent implements StatusBoard.Listener {
             options.listen().ifPresent(api -> environment.put("GM_AGENT", "http://" + api));
             command = ChildCommand.start(
                     options.command(), environment, exitCode -> tell(new Happening.CommandEnded(exitCode)));
+            stop.knowsApplication(command::hasEnded);
             return true;
         } catch (IOException e) {
             errors.say("can't start the command: " + ErrorLines.describe(e));

@@ -20,6 +20,7 @@ import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.Heartbeats;
 import io.groupmembership.sidecar.member.JoinLoop;
 import io.groupmembership.sidecar.member.Membership;
+import io.groupmembership.sidecar.member.Readers;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
 import java.io.IOException;
@@ -137,7 +138,7 @@ record MemberLife(AgentOptions options, StopRequest stop, ErrorLines errors, Nod
             Membership life = membership(place, answers);
             membership.set(life);
             if (options.command().isEmpty() && options.metadata().containsKey(PodRun.POD_UID)) {
-                board.whenLaterRunAsks(life::joinAnew);
+                board.readers().whenLaterProcessAsks(new Readers.LaterProcess(life::joinAnew, life::askAboutRun));
             }
             return life.live();
         } catch (IOException e) {

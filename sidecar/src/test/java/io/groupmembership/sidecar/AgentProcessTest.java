@@ -142,6 +142,50 @@ class AgentProcessTest {
         assertThat(errors()).isEmpty();
     }
 
+    /** Starts an agent, and is told by it that the member leads. */
+    private Process leader(String... command) throws IOException {
+        int port = FreePorts.next();
+        List<String> arguments = new ArrayList<>(List.of("--listen", "127.0.0.1:" + port, "--"));
+        arguments.addAll(List.of(command));
+        Process agent = member(arguments.toArray(String[]::new));
+        node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
+        awaitSaid("leading payments/a token 17");
+        awaitOut("up");
+        assertThat(self(port)).contains("\"leader\":true");
+        return agent;
+    }
+
+    @Test
+    void aLeaderWhoseCommandHasEndedLeavesAtOnce() throws Exception {
+        Process agent = leader("sh", "-c", "echo up; exec sleep 60");
+
+        signal(agent, "TERM");
+
+        exitCode(agent);
+        assertThat(node.seen("DELETE"))
+                .singleElement()
+                .matches(seen -> seen.path().endsWith("?incarnation=17"));
+        assertThat(said()).endsWith("not-leading payments/a token 17\nleft payments/a incarnation 17\n");
+    }
+
+    @Test
+    void aLeaderWhoseCommandLeftAProcessBehindIsRevoked() throws Exception {
+        Path end = directory.resolve("end");
+        Process agent =
+                leader("sh", "-c", "sleep 60 & echo up $!; until [ -e \"$0\" ]; do sleep 0.02; done", end.toString());
+        try {
+            Files.createFile(end);
+
+            assertThat(exitCode(agent)).isZero();
+            assertThat(node.seen("DELETE"))
+                    .singleElement()
+                    .matches(seen -> seen.path().endsWith("?revoke=17"));
+        } finally {
+            ProcessHandle.of(Long.parseLong(outText().strip().substring("up ".length())))
+                    .ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
     @Test
     void heartbeatsByUdpAndByTcpAndProbesComeToOnePort() throws Exception {
         int port = FreePorts.next();
@@ -198,7 +242,11 @@ class AgentProcessTest {
         node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
         signal(agent, "CONT");
 
-        awaitSaid("removed payments/a");
+        await().atMost(Duration.ofSeconds(20)).until(() -> {
+            // a fenced agent may open another stream, on which a real node would repeat the view
+            node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+            return said().contains("removed payments/a");
+        });
         assertThat(monitor.confirmed()).isGreaterThanOrEqualTo(before);
         assertThat(said().lines().limit(4))
                 .containsExactly(

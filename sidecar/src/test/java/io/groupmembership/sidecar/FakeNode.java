@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -43,6 +44,7 @@ public final class FakeNode implements AutoCloseable {
     private final HttpServer server;
     private final BlockingQueue<Answer> joins = new LinkedBlockingQueue<>();
     private final Queue<Answer> leaves = new ConcurrentLinkedQueue<>();
+    private final Queue<Answer> amends = new ConcurrentLinkedQueue<>();
     private final Queue<Answer> watches = new ConcurrentLinkedQueue<>();
     /** The newest stream's; before the first stream it gathers what that one will begin with. */
     private volatile BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -76,6 +78,11 @@ public final class FakeNode implements AutoCloseable {
 
     public FakeNode onJoinAdmit(long incarnation, long view) {
         return onJoin(Answer.of(201, joined(incarnation, view)));
+    }
+
+    public FakeNode onAmend(Answer answer) {
+        amends.add(answer);
+        return this;
     }
 
     public FakeNode onLeave(Answer answer) {
@@ -181,7 +188,12 @@ public final class FakeNode implements AutoCloseable {
         seen.add(request);
         try {
             switch (request.method()) {
-                case "POST" -> answer(exchange, isAmendment(request) ? Answer.of(200, viewBody) : nextJoin());
+                case "POST" ->
+                    answer(
+                            exchange,
+                            isAmendment(request)
+                                    ? Objects.requireNonNullElse(amends.poll(), Answer.of(200, viewBody))
+                                    : nextJoin());
                 case "DELETE" -> {
                     Answer answer = leaves.poll();
                     answer(exchange, answer == null ? Answer.of(200, "{}") : answer);

@@ -3,11 +3,7 @@ package io.groupmembership.protocol.client;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,10 +17,14 @@ import java.util.Optional;
  * }
  * </pre>
  *
- * <p>The rule: {@link #isValid} compares the boot clock with the end of the lease, which a thread polls from the agent.
+ * <p>The rule: {@link #isValid} compares the boot clock with the end of the lease, which a thread gets from the agent.
  * It does no I/O, never blocks, and detects the end of the lease by itself: a stopped or missing agent, a suspended
  * machine and a broken network all lead to {@code false}. As long as it is {@code true}, every view includes this
- * incarnation, unless its agent has left the group. So end the application before its agent.
+ * incarnation, unless its agent has left the group. {@link #leadership} holds even then.
+ *
+ * <p>If the member has to give up the lead, the next one waits until this process can no longer believe that it leads.
+ * That takes the rest of the lease, unless this process says so earlier: by returning from {@link Listener#lost}, or
+ * with {@link #close}.
  *
  * <p>The limit: a process may be paused between the check and the action, and act late. If possible, send the
  * {@link #incarnation} as a fencing token, and make the target of the action refuse any token smaller than the largest
@@ -38,9 +38,25 @@ import java.util.Optional;
  * early. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
+    /** Between two requests to an agent that is older, or has ended its stream. */
     private static final Duration REFRESH = Duration.ofMillis(500);
-    private static final int LIMIT_MILLIS = 2_000;
-    private static final int MOST_BYTES = 64 * 1024;
+
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+
+    /**
+     * Is told when this process gains and loses the lead. The calls alternate, on one thread that belongs to the lease.
+     */
+    public interface Listener {
+        /** This process leads. Start the leader's work on another thread, and return. */
+        void gained(long token);
+
+        /**
+         * This process no longer leads, and {@link #leadership} is empty. Return only when nothing acts with the token
+         * any more: the next member may lead as soon as this has returned, and at the end of the lease in any case. If
+         * this throws an exception, the next member waits for the end of the lease.
+         */
+        void lost(long token);
+    }
 
     /** @param endsNanos by the boot clock */
     private record Term(long incarnation, long endsNanos, boolean leads) {
@@ -51,35 +67,40 @@ public final class Lease implements AutoCloseable {
 
     private static final Term NONE = new Term(0, 0, false);
 
-    private final URI self;
+    private final AgentCalls agent;
     private final LeaseClock clock;
     private final boolean comparable;
     private final Thread refreshing;
+    private final Optional<LeadCallbacks> callbacks;
     private volatile Term term = NONE;
+    /** The term in which this process drained its member. Answers from before that may still be on their way. */
+    private volatile Term drained = NONE;
+
     private volatile boolean closed;
 
-    /** For tests, with a clock that the agent is assumed to share. */
-    Lease(URI agent, LeaseClock clock, boolean comparable) {
-        // agents that don't know the parameter ignore it
-        this.self = agent.resolve("/v1/self"
-                + ProcessStart.ofContainer()
-                        .map(started -> "?started=" + started)
-                        .orElse(""));
-        this.clock = clock;
-        this.comparable = comparable;
+    private Lease(URI agent, Optional<Listener> listener) {
+        BootClock bootClock = BootClock.system();
+        this.agent = new AgentCalls(agent);
+        this.clock = bootClock;
+        this.comparable = bootClock.source().isShared();
         this.refreshing = Thread.ofPlatform().name("lease refresh").daemon().unstarted(this::refreshAgainAndAgain);
+        this.callbacks = listener.map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
     }
 
     /** @param agent the URL of this process's agent, as in {@code http://127.0.0.1:7117} */
     public static Lease of(URI agent) {
-        BootClock clock = BootClock.system();
-        Lease lease = new Lease(agent, clock, clock.source().isShared());
-        lease.start();
-        return lease;
+        return new Lease(agent, Optional.empty()).start();
     }
 
-    void start() {
+    /** The same with callbacks. {@link #leadership} then has a value only between {@code gained} and {@code lost}. */
+    public static Lease of(URI agent, Listener listener) {
+        return new Lease(agent, Optional.of(listener)).start();
+    }
+
+    private Lease start() {
+        callbacks.ifPresent(LeadCallbacks::start);
         refreshing.start();
+        return this;
     }
 
     /** Whether this process may act as a member now. */
@@ -98,14 +119,46 @@ public final class Lease implements AutoCloseable {
      * everybody who led before. While it is present, nobody else leads. It is empty if somebody else may lead.
      */
     public Optional<Long> leadership() {
+        long token = leadingToken();
+        boolean announced = callbacks.isEmpty() || callbacks.get().hasAnnounced(token);
+        return token != 0 && announced ? Optional.of(token) : Optional.empty();
+    }
+
+    private long leadingToken() {
         Term current = term;
-        return current.leads && current.runs(clock.nanos()) ? Optional.of(current.incarnation) : Optional.empty();
+        Term given = drained;
+        long nowNanos = clock.nanos();
+        boolean givenUp = given.incarnation == current.incarnation && given.runs(nowNanos);
+        return current.leads && current.runs(nowNanos) && !givenUp ? current.incarnation : 0;
+    }
+
+    /**
+     * Asks for no more work: the member stays in its group, but can't lead until {@link #undrain}. If this process
+     * leads, {@link #leadership} is empty once this has returned.
+     *
+     * @throws IOException if the nodes have not confirmed it; repeating the call does no harm
+     */
+    public void drain() throws IOException {
+        agent.drain(true);
+        Term current = term;
+        if (current.leads) {
+            drained = current;
+        }
+    }
+
+    /**
+     * Lets the member work again. It leads after all members that may lead now.
+     *
+     * @throws IOException if the nodes have not confirmed it; repeating the call does no harm
+     */
+    public void undrain() throws IOException {
+        agent.drain(false);
     }
 
     private void refreshAgainAndAgain() {
         while (!closed) {
             try {
-                refresh();
+                agent.follow(this::take);
             } catch (IOException e) {
                 // if the agent does not answer, the lease is neither extended nor ended
             }
@@ -117,36 +170,46 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    private void refresh() throws IOException {
-        Optional<SelfAnswer> answer = SelfAnswer.read(get());
-        Term next = answer.filter(SelfAnswer::isMember)
+    /** Returns whether more answers are wanted. */
+    private boolean take(String json) {
+        Term next = SelfAnswer.read(json)
+                .filter(SelfAnswer::isMember)
                 .filter(self -> comparable && BootClock.Source.isShared(self.clock()))
                 .map(self -> new Term(self.incarnation(), self.leaseEndsNanos(), self.leader()))
                 .orElse(NONE);
         synchronized (this) {
             term = closed ? NONE : next;
         }
+        callbacks.ifPresent(one -> one.changed(SelfAnswer.stopToken(json)));
+        return !closed;
     }
 
-    private String get() throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) self.toURL().openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(LIMIT_MILLIS);
-        connection.setReadTimeout(LIMIT_MILLIS);
-        connection.setUseCaches(false);
-        try (InputStream in = connection.getInputStream()) {
-            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
-        } finally {
-            connection.disconnect();
-        }
-    }
-
-    /** Makes the lease invalid from now on. */
+    /**
+     * Makes the lease invalid from now on, and tells the agent that this process no longer acts as the leader. So stop
+     * the leader's work first, or in {@link Listener#lost}: this waits for that callback, at most until the lease would
+     * have ended. The member stays in its group.
+     */
     @Override
     public void close() {
+        Term last;
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
+            last = term;
             term = NONE;
         }
         refreshing.interrupt();
+        if (callbacks.isPresent()) {
+            long leftNanos = last.runs(clock.nanos()) ? last.endsNanos - clock.nanos() : 0;
+            callbacks.get().close(CLOSE_LIMIT.plusNanos(leftNanos));
+            return;
+        }
+        try {
+            agent.close();
+        } catch (IOException e) {
+            // the promise runs out
+        }
     }
 }

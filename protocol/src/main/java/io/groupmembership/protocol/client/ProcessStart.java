@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The start of this process's container, by the boot clock: the start of its first process, which is the topmost
- * ancestor visible from inside. That is process 1, or another one if the containers of a pod share their processes.
- * Outside containers it is the start of the machine.
+ * The start of this process's container, by the boot clock: the start of its first process. That is process 1 if it
+ * belongs to this container. If the containers of a pod share their processes, it is the topmost ancestor visible from
+ * inside. Outside containers it is the start of the machine.
  *
  * @param parent the process id of the parent; 0 if it is not visible
  * @param startedNanos the start of the process, or up to a hundredth of a second later
@@ -26,9 +26,16 @@ record ProcessStart(long parent, long startedNanos) {
 
     /** Empty if the system does not provide it. */
     static Optional<Long> ofContainer() {
-        Optional<ProcessStart> first = read("self");
+        return ofContainer(Path.of("/proc"));
+    }
+
+    static Optional<Long> ofContainer(Path proc) {
+        // a process of kubectl exec has no visible parent, so its ancestors don't lead to process 1
+        Optional<String> mounts = text(proc.resolve("self/mountinfo"));
+        boolean sameContainer = mounts.isPresent() && mounts.equals(text(proc.resolve("1/mountinfo")));
+        Optional<ProcessStart> first = read(proc, sameContainer ? "1" : "self");
         for (int i = 0; i < MOST_ANCESTORS && first.isPresent() && first.get().parent > 0; i++) {
-            Optional<ProcessStart> parent = read(Long.toString(first.get().parent));
+            Optional<ProcessStart> parent = read(proc, Long.toString(first.get().parent));
             if (parent.isEmpty()) {
                 break;
             }
@@ -37,9 +44,13 @@ record ProcessStart(long parent, long startedNanos) {
         return first.map(ProcessStart::startedNanos);
     }
 
-    private static Optional<ProcessStart> read(String process) {
+    private static Optional<ProcessStart> read(Path proc, String process) {
+        return text(proc.resolve(process).resolve("stat")).flatMap(ProcessStart::parse);
+    }
+
+    private static Optional<String> text(Path file) {
         try {
-            return parse(Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1));
+            return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -31,6 +31,11 @@ record SelfAnswer(String state, long incarnation, long leaseEndsNanos, String cl
                 field(json, "leader", "(true)").isPresent()));
     }
 
+    /** The token that an event asks its reader to acknowledge; 0 if there is none. */
+    static long stopToken(String json) {
+        return field(json, "stopToken", "(\\d{1,18})").map(Long::parseLong).orElse(0L);
+    }
+
     private static Optional<String> field(String json, String name, String value) {
         Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*" + value + "\\s*[,}]")
                 .matcher(json);

@@ -1,22 +1,43 @@
 package io.groupmembership.protocol.lease;
 
+import java.util.OptionalLong;
+
 /**
  * Decides which processes may learn an agent's incarnation, if the agent does not start the application itself. These
  * are the processes of a run that had begun before the agent sent the join for that incarnation.
  *
  * <p>The next run begins only after the last one has ended. So of all runs that had begun before the join, at most one
- * is still alive to ask after the join, and no two runs get the same incarnation. For a later run the agent joins
- * again. It must not ask the nodes whether the run is still the same: their data may be some seconds old.
+ * is still alive to ask after the join, and no two runs get the same incarnation. A process that began later gets
+ * nothing, even if the nodes still see the same run: their data may be some seconds old.
+ *
+ * <p>Such a process may belong to the next run, or to no run, like one of {@code kubectl exec}. If the nodes had bound
+ * the membership to a run before it began, they can tell, and end the membership only if that run has ended. Otherwise
+ * the agent joins again.
  */
 public class Lending {
     /** How far the least precise boot clock may be ahead. */
     private static final long CLOCK_STEP_NANOS = 10_000_000;
 
     private volatile long sinceNanos;
+    private volatile OptionalLong boundNanos = OptionalLong.empty();
 
     /** @param askedNanos the time at which the join was sent, by the boot clock */
     public void accepted(long askedNanos) {
         sinceNanos = askedNanos - CLOCK_STEP_NANOS;
+        boundNanos = OptionalLong.empty();
+    }
+
+    /** A view shows that the nodes have bound the membership to a run. */
+    public void bound(long nowNanos) {
+        if (boundNanos.isEmpty()) {
+            boundNanos = OptionalLong.of(nowNanos + CLOCK_STEP_NANOS);
+        }
+    }
+
+    /** Whether the nodes decide what a process that may not have the incarnation means for the membership. */
+    public boolean isLeftToNodes(long startedNanos) {
+        OptionalLong bound = boundNanos;
+        return bound.isPresent() && startedNanos - bound.getAsLong() > 0;
     }
 
     /** @param startedNanos the start of its run, by the boot clock, or slightly later */

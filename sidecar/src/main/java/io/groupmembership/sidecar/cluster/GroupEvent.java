@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.cluster;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.groupmembership.protocol.PodRun;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param listed the incarnation that the event lists for the memberId, in the view or as joined; 0 if it lists none
  * @param leftReason why the member's own incarnation left; null if the event does not say so
  * @param lead the state of the member's own incarnation as a possible leader; null if the event has none
+ * @param ofRun whether the event shows that the nodes have bound this incarnation to a run of its pod's application
  */
 public record GroupEvent(
         boolean full,
@@ -22,7 +24,8 @@ public record GroupEvent(
         @Nullable String leader,
         long listed,
         @Nullable String leftReason,
-        @Nullable Lead lead) {
+        @Nullable Lead lead,
+        boolean ofRun) {
     /**
      * @param heldBack whether the member should not lead at the moment
      * @param order the member with the lowest order leads; 0 if it can't lead
@@ -40,7 +43,7 @@ public record GroupEvent(
         String leader = null;
         long listed = 0;
         String leftReason = null;
-        Lead lead = null;
+        Entry own = null;
         try (JsonParser json = ClusterJson.parser(data)) {
             ClusterJson.expect(json.nextToken() == JsonToken.START_OBJECT);
             while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -55,12 +58,12 @@ public record GroupEvent(
                     while (json.nextToken() == JsonToken.START_OBJECT) {
                         Entry entry = Entry.read(json);
                         listed = memberId.equals(entry.memberId) ? entry.incarnation : listed;
-                        lead = entry.is(memberId, incarnation) ? entry.lead() : lead;
+                        own = entry.is(memberId, incarnation) ? entry : own;
                     }
                 } else if (field.equals("amended") && value == JsonToken.START_ARRAY) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
                         Entry entry = Entry.read(json);
-                        lead = entry.is(memberId, incarnation) ? entry.lead() : lead;
+                        own = entry.is(memberId, incarnation) ? entry : own;
                     }
                 } else if (field.equals("left") && value == JsonToken.START_ARRAY) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
@@ -73,11 +76,18 @@ public record GroupEvent(
             }
             ClusterJson.expect(json.currentToken() == JsonToken.END_OBJECT && view >= 0);
         }
-        return new GroupEvent(full, view, leader, listed, leftReason, lead);
+        return new GroupEvent(
+                full, view, leader, listed, leftReason, own == null ? null : own.lead(), own != null && own.ofRun);
     }
 
     /** One element of members, joined, left or amended. */
-    private record Entry(@Nullable String memberId, long incarnation, String reason, boolean heldBack, long leadOrder) {
+    private record Entry(
+            @Nullable String memberId,
+            long incarnation,
+            String reason,
+            boolean heldBack,
+            long leadOrder,
+            boolean ofRun) {
         boolean is(String id, long own) {
             return id.equals(memberId) && incarnation == own;
         }
@@ -92,6 +102,7 @@ public record GroupEvent(
             String reason = "";
             boolean heldBack = false;
             long leadOrder = -1;
+            boolean ofRun = false;
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 JsonToken value = json.nextToken();
@@ -102,10 +113,21 @@ public record GroupEvent(
                     case "drained" -> heldBack |= value == JsonToken.VALUE_TRUE;
                     case "ready" -> heldBack |= value == JsonToken.VALUE_FALSE;
                     case "leadOrder" -> leadOrder = ClusterJson.number(json);
+                    case "metadata" -> ofRun = value == JsonToken.START_OBJECT && hasRun(json);
                     default -> json.skipChildren();
                 }
             }
-            return new Entry(memberId, incarnation, reason, heldBack, leadOrder);
+            return new Entry(memberId, incarnation, reason, heldBack, leadOrder, ofRun);
+        }
+
+        private static boolean hasRun(JsonParser json) throws IOException {
+            boolean found = false;
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                found |= json.currentName().equals(PodRun.METADATA);
+                json.nextToken();
+                json.skipChildren();
+            }
+            return found;
         }
     }
 }

@@ -90,6 +90,11 @@ public final class ChildCommand {
         }
     }
 
+    /** Whether neither the command nor anything that it has started is left. Thread-safe. */
+    public boolean hasEnded() {
+        return processes.alive(process.toHandle()).isEmpty();
+    }
+
     /** Call this before the agent exits normally, so that nothing stops the command's remaining processes. */
     public void dismiss() throws InterruptedException {
         if (keeper.isPresent()) {

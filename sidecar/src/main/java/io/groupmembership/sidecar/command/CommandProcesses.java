@@ -73,7 +73,7 @@ final class CommandProcesses {
     /**
      * Does not use {@link ProcessHandle#onExit}: it would wait until an ended process is collected by its new parent.
      */
-    private Set<ProcessHandle> alive(ProcessHandle command) {
+    Set<ProcessHandle> alive(ProcessHandle command) {
         Set<ProcessHandle> found = new HashSet<>(marked());
         Stream.concat(Stream.of(command), command.descendants())
                 .filter(ProcessHandle::isAlive)

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberAnswers implements Heartbeats {
     private static final long KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A ping asks for a repeat after a fifth of the interval. */
+    private static final int REPEATS_IN_AN_INTERVAL = 5;
 
     private final long memberHash;
     private final LeaseClock clock;
@@ -134,6 +136,7 @@ public final class MemberAnswers implements Heartbeats {
         if (fate == Fate.ANSWERED) {
             lastAck.beAgain(answer, number, nowNanos);
             lastAckPath = path;
+            board.heardOf(ping.incarnation(), ping.view(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
         }
         return fate;
     }
@@ -183,6 +186,7 @@ public final class MemberAnswers implements Heartbeats {
         if (!counted) {
             return Fate.STALE;
         }
+        board.heardOf(confirmation.incarnation(), confirmation.view(), 0);
         if (heartbeat.isValid(nowNanos)) {
             board.confirmed(heartbeat.incarnation(), nowNanos + heartbeat.leftNanos(nowNanos), path);
         }

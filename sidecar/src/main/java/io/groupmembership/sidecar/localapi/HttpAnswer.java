@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.localapi;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
@@ -11,11 +12,31 @@ final class HttpAnswer {
     private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final OutputStream out;
+    private final InputStream in;
     private final StringBuilder headers = new StringBuilder();
     private boolean inChunks;
 
+    /** For a response that is complete at once. */
     HttpAnswer(OutputStream out) {
+        this(out, InputStream.nullInputStream());
+    }
+
+    /** @param in the rest of the request's connection */
+    HttpAnswer(OutputStream out, InputStream in) {
         this.out = out;
+        this.in = in;
+    }
+
+    /** Runs an action, on another thread, as soon as the connection is closed. A write would notice that much later. */
+    void whenDisconnected(Runnable action) {
+        Thread.ofPlatform().name("http-peer").daemon().stackSize(256 * 1024).start(() -> {
+            try {
+                in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // reset, or closed by this side
+            }
+            action.run();
+        });
     }
 
     /** Adds a header to the response. The value must not come from a client. */

@@ -118,7 +118,9 @@ final class HttpListener implements Closeable {
             Optional<Request> request = read(in);
             if (request.isPresent()) {
                 deadlinesNanos.replace(connection, System.nanoTime() + answerLimit.toNanos());
-                HttpAnswer answer = new HttpAnswer(connection.getOutputStream());
+                connection.setSoTimeout(0);
+                connection.setTcpNoDelay(true);
+                HttpAnswer answer = new HttpAnswer(connection.getOutputStream(), in);
                 handler.serve(request.get(), answer);
                 answer.end();
                 connection.shutdownOutput();

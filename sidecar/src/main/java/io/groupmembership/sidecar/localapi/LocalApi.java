@@ -1,15 +1,10 @@
 package io.groupmembership.sidecar.localapi;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.Self;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,13 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The API for the agent's own application. It answers at once from the agent's own state, and forwards questions about
  * the group to a node, because a copy of the view in the agent could be out of date.
  *
- * <p>At most {@value #MOST_CONNECTIONS} connections, of which {@value #MOST_WATCHES} may watch. A watcher that stops
+ * <p>At most {@value #MOST_CONNECTIONS} connections, of which {@value #MOST_WATCHES} may watch the group. A watcher that stops
  * reading is disconnected after an hour like all others, and can resume with Last-Event-ID.
  */
 public final class LocalApi implements Closeable {
@@ -40,15 +34,11 @@ public final class LocalApi implements Closeable {
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
     private static final int LONGEST_EVENT_ID = 20;
 
-    /** Tolerance, because clocks have a limited resolution: a new process may seem to start slightly in the future. */
-    private static final Duration MOST_AHEAD = Duration.ofSeconds(1);
-
-    private static final Pattern STARTED = Pattern.compile("(?:^|&)started=([0-9]{1,18})(?:&|$)");
-
     private static final Pattern DRAINED = Pattern.compile("drained=(true|false)");
 
     private final HttpListener listener;
     private final Semaphore watches = new Semaphore(MOST_WATCHES);
+    private final SelfApi self;
     private final StatusBoard board;
     private final GroupPath path;
     private final NodeList nodes;
@@ -58,6 +48,7 @@ public final class LocalApi implements Closeable {
         this.board = board;
         this.path = path;
         this.nodes = nodes;
+        this.self = new SelfApi(board, path);
         this.listener = new HttpListener(address, MOST_CONNECTIONS, LONGEST_WATCH, this::serve);
     }
 
@@ -72,15 +63,16 @@ public final class LocalApi implements Closeable {
         };
         if (!known) {
             answer.refuse(404, "not-found", "this path does not exist");
-        } else if (request.path().equals("/v1/self") && request.method().equals("POST")) {
-            drain(request, answer);
+        } else if (request.path().equals("/v1/self")
+                && List.of("POST", "DELETE").contains(request.method())) {
+            change(request, answer);
         } else if (!request.method().equals("GET")) {
-            String allowed = request.path().equals("/v1/self") ? "GET, POST" : "GET";
+            String allowed = request.path().equals("/v1/self") ? "GET, POST, DELETE" : "GET";
             answer.with("Allow", allowed).refuse(405, "method-not-allowed", "this path supports " + allowed);
         } else {
             switch (request.path()) {
-                case "/v1/self" -> tellSelf(request.query(), answer);
-                case "/v1/view" -> passView(answer);
+                case "/v1/self" -> self.get(request.query(), answer);
+                case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, () -> {});
                 case "/v1/watch" -> passWatch(request.lastEventId(), answer);
                 case "/healthz" -> ProbeApi.alive(answer);
                 default -> ProbeApi.ready(answer, board);
@@ -88,13 +80,21 @@ public final class LocalApi implements Closeable {
         }
     }
 
-    /** Marks the member as drained or not drained, as the application requests. Refuses requests from web pages. */
-    private void drain(HttpListener.Request request, HttpAnswer answer) throws IOException {
-        Matcher drained = DRAINED.matcher(request.query());
+    private void change(HttpListener.Request request, HttpAnswer answer) throws IOException {
         if (request.ofPage()) {
             answer.refuse(403, "forbidden", "web pages may not change a member");
-            return;
+        } else if (request.method().equals("DELETE")) {
+            self.close(request.query(), answer);
+        } else if (SelfApi.isAcknowledgement(request.query())) {
+            self.acknowledge(request.query(), answer);
+        } else {
+            drain(request, answer);
         }
+    }
+
+    /** Marks the member as drained or not drained, as the application requests. */
+    private void drain(HttpListener.Request request, HttpAnswer answer) throws IOException {
+        Matcher drained = DRAINED.matcher(request.query());
         if (!drained.matches()) {
             answer.refuse(400, "invalid", "drained is required: /v1/self?drained=true, or false");
             return;
@@ -105,80 +105,30 @@ public final class LocalApi implements Closeable {
             return;
         }
         String value = drained.group(1);
-        board.asksForWork(value.equals("false"));
         NodeRequest amend =
                 new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"drained\":" + value + "}");
-        if (!passed(answer, amend)) {
-            refuseWithoutNode(answer);
-        }
+        // the stream may be slower than the answer, after which the application must not be told that it leads
+        forward(amend, answer, value.equals("true") ? board::stepDown : () -> {});
     }
 
-    /** Ignores unknown parts of a query, for compatibility. */
-    private void tellSelf(String query, HttpAnswer answer) throws IOException {
-        Matcher started = STARTED.matcher(query);
-        if (!started.find()) {
-            board.askedForLead();
-            answer.send(200, "application/json", selfJson(board.now()));
-            return;
-        }
-        long startedNanos = Long.parseLong(started.group(1));
-        if (startedNanos - BootClock.system().nanos() > MOST_AHEAD.toNanos()) {
-            answer.refuse(400, "invalid", "started must not be later than now, in nanoseconds of CLOCK_BOOTTIME");
-        } else {
-            board.askedForLead();
-            answer.send(200, "application/json", selfJson(board.nowFor(startedNanos)));
-        }
-    }
-
-    private String selfJson(Self self) {
-        return ClusterJson.object(json -> {
-            json.writeStringField("state", self.state().word());
-            json.writeStringField("namespace", path.namespace());
-            json.writeStringField("group", path.group());
-            json.writeStringField("memberId", path.memberId());
-            if (self.incarnation() > 0) {
-                json.writeNumberField("incarnation", self.token());
-                json.writeNumberField("view", self.view());
-            } else {
-                json.writeNullField("incarnation");
-                json.writeNullField("view");
-            }
-            json.writeBooleanField("leader", self.leads(path.memberId()));
-            writeNumber(json, "leaseRemainingMillis", self.leaseRemainingMillis());
-            writeNumber(json, "leaseEndsBoottimeNanos", self.leaseEndsNanos());
-            DatagramPath heartbeatPath = self.heartbeatPath();
-            json.writeStringField("heartbeatPath", heartbeatPath == null ? null : heartbeatPath.word());
-            json.writeStringField("clock", BootClock.system().source().word());
-            json.writeStringField("instance", self.instance().toString());
-        });
-    }
-
-    private static void writeNumber(JsonGenerator json, String field, @Nullable Long number) throws IOException {
-        if (number == null) {
-            json.writeNullField(field);
-        } else {
-            json.writeNumberField(field, number);
-        }
-    }
-
-    private void passView(HttpAnswer answer) throws IOException {
-        board.askedForLead();
-        if (!passed(answer, NodeRequest.get(path.view()))) {
-            refuseWithoutNode(answer);
-        }
-    }
-
-    /** Forwards the response of the first node that has one. */
-    private boolean passed(HttpAnswer answer, NodeRequest request) throws IOException {
+    /**
+     * Forwards the response of the first node that has one.
+     *
+     * @param onSuccess runs before a response with status 200 is forwarded
+     */
+    private void forward(NodeRequest request, HttpAnswer answer, Runnable onSuccess) throws IOException {
         for (HostPort node : nodes.inTurn()) {
             try (HttpCall call = nodes.call(node)) {
                 if (opens(call, request)) {
+                    if (call.status() == 200) {
+                        onSuccess.run();
+                    }
                     pass(answer, call, "application/json");
-                    return true;
+                    return;
                 }
             }
         }
-        return false;
+        refuseWithoutNode(answer);
     }
 
     private void passWatch(Optional<String> lastEventId, HttpAnswer answer) throws IOException {
@@ -191,7 +141,6 @@ public final class LocalApi implements Closeable {
                     .refuse(429, "too-many-watchers", "at most " + MOST_WATCHES + " clients can watch at a time");
             return;
         }
-        board.askedForLead();
         try {
             for (HostPort node : nodes.inTurn()) {
                 try (HttpCall call = nodes.call(node)) {

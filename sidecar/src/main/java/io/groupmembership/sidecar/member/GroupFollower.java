@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.events.EventStream;
+import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.cluster.GroupEvent;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stream starts with the change that added the member, so that a join into a large group does not require the
  * whole view. If it breaks, it is resumed at another node after a random wait. If a stream lacks a change that it
- * should have, a full view is requested.
+ * should have, a full view is requested. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag}
+ * decides.
+ *
+ * <p>It keeps its position while the agent repeats its join, so that no view is skipped.
  */
 final class GroupFollower {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
@@ -45,6 +49,9 @@ final class GroupFollower {
          */
         record InDoubt(boolean asked) implements Outcome {}
 
+        /** The incarnation is of no more use, and another instance must replace it. */
+        record Overtaken() implements Outcome {}
+
         record Stopped() implements Outcome {}
     }
 
@@ -56,11 +63,15 @@ final class GroupFollower {
     private final Backoff backoff;
     private final long incarnation;
     private final Lead lead;
+    private final StreamLag lag;
+    private final Thread guard;
     private long knownView;
     private boolean fullViewNeeded;
     private int doubts;
     private @Nullable Closeable reading;
     private boolean doubted;
+    private volatile boolean overtaken;
+    private volatile boolean moving;
 
     /** @param firstView the first view with this incarnation */
     GroupFollower(
@@ -79,20 +90,32 @@ final class GroupFollower {
         this.errors = errors;
         this.backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         this.incarnation = incarnation;
-        this.lead = new Lead(nodes, path, board, errors, random, incarnation);
+        this.lead = new Lead(nodes, path.membership(incarnation), board, errors, random);
         this.knownView = Math.max(0, firstView - 1);
-    }
-
-    Outcome follow() {
-        try (lead) {
-            return followStreams();
+        synchronized (board) {
+            this.lag = board.lag();
+        }
+        this.guard = Thread.ofPlatform()
+                .name("stream")
+                .daemon()
+                .stackSize(256 * 1024)
+                .unstarted(this::guard);
+        if (board.isLeased()) {
+            guard.start();
         }
     }
 
-    private Outcome followStreams() {
+    /** Can be called again after the outcome InDoubt. */
+    Outcome follow() {
+        doubts = 0;
+        synchronized (this) {
+            doubted = overtaken;
+        }
         while (!stop.isRequested()) {
             HostPort node = nodes.current();
             long begunNanos = System.nanoTime();
+            moving = false;
+            progressed();
             try (HttpCall call = nodes.call(node)) {
                 stop.closes(call);
                 closedByDoubt(call);
@@ -101,10 +124,13 @@ final class GroupFollower {
                     return end.get();
                 }
             } catch (IOException e) {
-                if (!stop.isRequested() && !isDoubted()) {
+                if (!stop.isRequested() && !isDoubted() && !moving) {
                     errors.sayAtTimes(
                             "the event stream broke, resuming it: " + nodes.url(node) + ": " + ErrorLines.describe(e));
                 }
+            }
+            if (overtaken) {
+                return new Outcome.Overtaken();
             }
             if (doubts >= MOST_DOUBTS || isDoubted()) {
                 return new Outcome.InDoubt(isDoubted());
@@ -113,11 +139,74 @@ final class GroupFollower {
                 backoff.reset();
             }
             nodes.failed(node);
-            if (stop.pause(backoff.next())) {
+            if (!moving && stop.pause(backoff.next())) {
                 break;
             }
         }
         return new Outcome.Stopped();
+    }
+
+    /** Ends the threads of this incarnation. */
+    void close() {
+        lead.close();
+        guard.interrupt();
+    }
+
+    /** Closes a stream that lags, and ends following if the incarnation is void. */
+    private void guard() {
+        try {
+            while (!Thread.interrupted()) {
+                long version;
+                long leftNanos;
+                boolean behind;
+                boolean isVoid;
+                synchronized (board) {
+                    version = board.version();
+                    leftNanos = lag.leftNanos(board.nanos());
+                    behind = lag.isBehind();
+                    isVoid = board.now().incarnation() == incarnation
+                            && board.candidacy().isVoid();
+                    if (leftNanos <= 0) {
+                        lag.moved(board.nanos());
+                    }
+                }
+                if (isVoid) {
+                    errors.say("the cluster was recovered or restored: joining again");
+                    overtake();
+                    return;
+                }
+                if (leftNanos <= 0) {
+                    move(behind);
+                }
+                board.awaitNews(version, leftNanos);
+            }
+        } catch (InterruptedException e) {
+            // this incarnation has ended
+        }
+    }
+
+    private void move(boolean behind) {
+        if (behind) {
+            errors.sayAtTimes("the event stream is behind the heartbeats, trying another node");
+        }
+        Closeable closing;
+        synchronized (this) {
+            moving = true;
+            closing = reading;
+        }
+        closeQuietly(closing);
+    }
+
+    private void progressed() {
+        synchronized (board) {
+            lag.progressed(board.nanos());
+        }
+    }
+
+    /** Ends following with the outcome Overtaken. Can be called from any thread. */
+    void overtake() {
+        overtaken = true;
+        doubt();
     }
 
     /** Ends following with the outcome InDoubt. Can be called from any thread. */
@@ -166,7 +255,7 @@ final class GroupFollower {
             throw new IOException("HTTP status " + call.status());
         }
         call.limitEachRead(SILENCE_LIMIT);
-        EventStream events = new EventStream(call.body());
+        EventStream events = new EventStream(call.body(), this::progressed);
         while (true) {
             Optional<EventStream.Event<GroupEvent>> event =
                     events.next((_, data) -> GroupEvent.read(data, path.memberId(), incarnation));
@@ -182,11 +271,10 @@ final class GroupFollower {
                     knownView = present.view();
                     fullViewNeeded = false;
                     doubts = 0;
-                    GroupEvent.Lead own = news.lead();
-                    if (own != null) {
-                        lead.heard(own);
+                    if (news.ofRun()) {
+                        board.readers().lending().bound(board.nanos());
                     }
-                    board.view(present.view(), present.leader());
+                    board.view(present.view(), path.memberId().equals(present.leader()), news.lead());
                 }
                 case PresenceDecision.Known _ -> doubts = 0;
                 case PresenceDecision.Gone gone -> {

@@ -21,6 +21,15 @@ public record GroupPath(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
     }
 
+    /**
+     * Older nodes ignore the parameters, and evict the member: that waits for its lease too.
+     *
+     * @param running whether a reader with a promise is still connected, whatever a kubelet may report
+     */
+    String revoke(long incarnation, boolean running) {
+        return view() + "/members/" + memberId + "?revoke=" + incarnation + (running ? "&running=true" : "");
+    }
+
     String withdraw(UUID instance) {
         return view() + "/members/" + memberId + "?instance=" + instance;
     }

@@ -127,6 +127,17 @@ public final class JoinLoop {
         return join(instance, highestHeld, WITHOUT_END);
     }
 
+    /** Repeats the join of an instance that is a member, and ignores the answer. */
+    void repeatOnce(UUID instance) {
+        NodeRequest request = NodeRequest.write(
+                "POST", path.join(), UUID.randomUUID().toString(), request(instance, null, Asked.now()));
+        try (HttpCall call = nodes.call(nodes.current())) {
+            call.send(request, CONNECT_LIMIT, ATTEMPT_LIMIT);
+        } catch (IOException e) {
+            // it is repeated as long as there is a reason
+        }
+    }
+
     /** Asks for a member without an agent, for this long at most. */
     public Outcome joinWithoutAgent(Duration patience) {
         return join(null, 0, patience);

@@ -1,109 +1,136 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.sidecar.cluster.GroupEvent;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Gives up the lead if the member should not lead, and asks for it again when the member may lead.
- *
- * <p>Another member can lead as soon as this one has given up the lead. So the application must know first that it no
- * longer leads. If it may have been told that it leads until the end of its lease, this class waits for that end.
+ * Sends the requests that the {@link Candidacy} of one incarnation calls for, on a thread of its own. Only a view shows
+ * that a request has had its effect, so it is repeated until then, whatever a node answers.
  */
-final class Lead implements Closeable {
+final class Lead {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+    /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
     private static final Duration BACKOFF_BASE = Duration.ofMillis(250);
     private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
+    private static final Duration IDLE = Duration.ofHours(1);
 
     private final NodeList nodes;
-    private final GroupPath path;
+    private final String membership;
     private final StatusBoard board;
+    private final Candidacy candidacy;
     private final ErrorLines errors;
-    private final RandomGenerator random;
-    private final long incarnation;
-    private @Nullable Thread telling;
+    private final Backoff backoff;
+    private final UUID keyPrefix = UUID.randomUUID();
+    private final Thread thread;
 
-    Lead(
-            NodeList nodes,
-            GroupPath path,
-            StatusBoard board,
-            ErrorLines errors,
-            RandomGenerator random,
-            long incarnation) {
+    /** Call this after the incarnation was admitted. */
+    Lead(NodeList nodes, String membership, StatusBoard board, ErrorLines errors, RandomGenerator random) {
         this.nodes = nodes;
-        this.path = path;
+        this.membership = membership;
         this.board = board;
         this.errors = errors;
-        this.random = random;
-        this.incarnation = incarnation;
+        this.backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
+        synchronized (board) {
+            this.candidacy = board.candidacy();
+        }
+        this.thread =
+                Thread.ofPlatform().name("lead").daemon().stackSize(512 * 1024).start(this::run);
     }
 
-    /** Processes the newest view. Call this before the application learns about that view. */
-    void heard(GroupEvent.Lead lead) {
-        close();
-        boolean canLead = lead.order() != 0;
-        if (canLead && !lead.heldBack()) {
-            board.mayLead(lead.order());
-            return;
-        }
-        long knownNanos = board.stepBack();
-        if (canLead) {
-            tell(false, knownNanos);
-        } else if (!lead.heldBack()) {
-            tell(true, board.nanos());
+    private Step next() {
+        synchronized (board) {
+            return candidacy.next(board.nanos());
         }
     }
 
-    private synchronized void tell(boolean willing, long atNanos) {
-        telling = Thread.ofVirtual().name("lead").start(() -> {
-            try {
-                for (long left = atNanos - board.nanos(); left > 0; left = atNanos - board.nanos()) {
-                    Thread.sleep(Duration.ofNanos(left));
+    private void run() {
+        try {
+            while (!Thread.interrupted()) {
+                long version = board.version();
+                Step step = next();
+                switch (step) {
+                    case Step.Nothing _ -> board.awaitNews(version, IDLE.toNanos());
+                    case Step.Wait wait -> board.awaitNews(version, wait.nanos());
+                    case Step.GiveUp up -> repeat(step, "can't give up the lead: ", node -> giveUp(node, up.token()));
+                    case Step.AskForToken _ -> repeat(step, "can't ask for the lead: ", this::askForToken);
                 }
-                tell(willing);
-            } catch (InterruptedException e) {
-                // there is a newer state, or this incarnation has ended
             }
-        });
+        } catch (InterruptedException e) {
+            // this incarnation has ended
+        }
     }
 
-    /** Sends the request. The next view shows the result. */
-    private void tell(boolean willing) throws InterruptedException {
-        Backoff backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
-        NodeRequest request =
-                new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"lead\":" + willing + "}");
-        while (true) {
+    private interface Attempt {
+        /** Returns the HTTP status. */
+        int at(HostPort node) throws IOException;
+    }
+
+    private void repeat(Step step, String failure, Attempt attempt) throws InterruptedException {
+        backoff.reset();
+        do {
             HostPort node = nodes.current();
-            try (HttpCall call = nodes.call(node)) {
-                call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
-                if (call.status() < 500 && call.status() != 429) {
-                    return;
+            Duration pause = BACKOFF_MOST;
+            try {
+                int status = attempt.at(node);
+                // 404 and 409: the incarnation has left. 422: the key has done its work, in the other form
+                if (status != 200 && status != 404 && status != 409 && status != 422) {
+                    throw new IOException("HTTP status " + status);
                 }
-                throw new IOException("HTTP status " + call.status());
             } catch (IOException e) {
-                errors.sayAtTimes((willing ? "can't ask for the lead: " : "can't give the lead back: ")
-                        + nodes.url(node) + ": " + ErrorLines.describe(e));
+                errors.sayAtTimes(failure + nodes.url(node) + ": " + ErrorLines.describe(e));
                 nodes.failed(node);
+                pause = backoff.next();
             }
-            Thread.sleep(backoff.next());
+            awaitOtherThan(step, pause);
+        } while (next().equals(step));
+    }
+
+    private void awaitOtherThan(Step step, Duration limit) throws InterruptedException {
+        long endNanos = System.nanoTime() + limit.toNanos();
+        synchronized (board) {
+            while (next().equals(step) && endNanos - System.nanoTime() > 0) {
+                board.awaitNews(board.version(), endNanos - System.nanoTime());
+            }
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
     }
 
-    /** Stops the request in progress. */
-    @Override
-    public synchronized void close() {
-        if (telling != null) {
-            telling.interrupt();
-            telling = null;
+    /**
+     * An older node refuses the token as an unknown field, and gets the request without it. All requests about one
+     * token have the same key, so even that node applies only the first of them.
+     */
+    private int giveUp(HostPort node, long token) throws IOException {
+        String key = keyPrefix + "-" + token;
+        int status = send(node, NodeRequest.write("POST", membership, key, "{\"lead\":false,\"token\":" + token + "}"));
+        return status == 400 ? send(node, NodeRequest.write("POST", membership, key, "{\"lead\":false}")) : status;
+    }
+
+    private int askForToken(HostPort node) throws IOException {
+        return send(node, new NodeRequest("POST", membership, List.of(), "{\"lead\":true}"));
+    }
+
+    private int send(HostPort node, NodeRequest request) throws IOException {
+        try (HttpCall call = nodes.call(node)) {
+            call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
+            return call.status();
         }
+    }
+
+    /** Sends no further request. */
+    void close() {
+        thread.interrupt();
     }
 }

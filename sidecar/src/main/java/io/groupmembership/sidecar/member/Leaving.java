@@ -1,21 +1,30 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 
 /**
  * Ends the membership of an incarnation, or of an instance whose join may have been accepted. It asks one node after
  * the other, within the time limit of the stop request. If the member is already gone (404, 409), that counts as
  * success.
+ *
+ * <p>A goodbye lets the next member lead at once. So if a reader may still rely on a promise, the member is revoked
+ * instead: it stays in the view, without work, until its lease has expired.
  */
 final class Leaving {
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(300);
     private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(700);
+    /** How long connected readers have to give their promises back. */
+    private static final Duration READERS_LIMIT = Duration.ofSeconds(3);
+
+    private static final int NO_ANSWER = 0;
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /**
@@ -35,37 +44,70 @@ final class Leaving {
         this.errors = errors;
     }
 
-    /** Returns whether the nodes know that the incarnation has left. */
-    boolean leave(long incarnation) {
-        return tell(
-                path.membership(incarnation), "could not leave, but the monitor will notice that the member is gone: ");
+    /** @param board shows the member as left, so that it makes no further promise */
+    void leave(long incarnation, StatusBoard board) {
+        String failure = "could not leave, but the monitor will notice that the member is gone: ";
+        Goodbye goodbye = awaitPromises(board);
+        if (goodbye == Goodbye.LEAVE) {
+            tell(delete(path.membership(incarnation)), failure);
+        } else if (tell(delete(path.revoke(incarnation, goodbye == Goodbye.WAIT)), failure) == 202) {
+            errors.say("the application may still believe that it leads, so " + path.memberId()
+                    + " stays in the view until its lease has expired");
+            tell(
+                    new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"drained\":true}"),
+                    "could not drain the member: ");
+        }
     }
 
-    /** Returns whether the nodes know that this instance must not join. */
-    boolean withdraw(UUID instance) {
-        return tell(
-                path.withdraw(instance),
+    private Goodbye awaitPromises(StatusBoard board) {
+        if (board.readers().goodbye(false) == Goodbye.LEAVE) {
+            return Goodbye.LEAVE;
+        }
+        boolean applicationEnded = stop.hasApplicationEnded();
+        long endNanos = System.nanoTime() + READERS_LIMIT.toNanos();
+        try {
+            while (true) {
+                long version = board.version();
+                Goodbye goodbye = board.readers().goodbye(applicationEnded);
+                if (goodbye != Goodbye.WAIT || endNanos - System.nanoTime() <= 0) {
+                    return goodbye;
+                }
+                board.awaitNews(version, PAUSE.toNanos());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Goodbye.REVOKE;
+        }
+    }
+
+    void withdraw(UUID instance) {
+        tell(
+                delete(path.withdraw(instance)),
                 "could not withdraw the join, but the monitor will notice if it is accepted: ");
     }
 
-    private boolean tell(String goodbye, String failure) {
-        String key = UUID.randomUUID().toString();
+    private static NodeRequest delete(String target) {
+        return NodeRequest.write("DELETE", target, UUID.randomUUID().toString(), null);
+    }
+
+    /** Returns the HTTP status of the final answer, or {@link #NO_ANSWER}. */
+    private int tell(NodeRequest request, String failure) {
         String why = "the time limit was reached";
         int refused = 0;
         while (stop.remaining().isPositive()) {
             HostPort node = nodes.current();
             Duration limit = stop.remaining().compareTo(ATTEMPT_LIMIT) < 0 ? stop.remaining() : ATTEMPT_LIMIT;
             try (HttpCall call = nodes.call(node)) {
-                call.send(NodeRequest.write("DELETE", goodbye, key, null), CONNECT_LIMIT, limit);
+                call.send(request, CONNECT_LIMIT, limit);
                 int status = call.status();
                 if (status < 300 || status == 404 || status == 409) {
-                    return true;
+                    return status;
                 }
                 why = nodes.url(node) + " answered with HTTP status " + status;
                 if (status == 425 && ++refused == MOST_REFUSALS) {
                     errors.say("did not leave, because the application is still running: it stays a member"
                             + " until its lease ends");
-                    return false;
+                    return status;
                 }
                 if (status < 500 && status != 408 && status != 425 && status != 429) {
                     break;
@@ -77,7 +119,7 @@ final class Leaving {
             pause();
         }
         errors.say(failure + why);
-        return false;
+        return NO_ANSWER;
     }
 
     /** Avoids a busy loop if a node refuses at once. */

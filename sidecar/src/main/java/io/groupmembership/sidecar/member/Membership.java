@@ -5,8 +5,10 @@ import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.sidecar.cluster.NodeList;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       incarnation has left for another reason: join again as a new instance.
  *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
  *       the same join.
- *   <li>If a later run of the application asks: join as a new instance, which replaces the old one when its lease has
- *       run out.
+ *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
+ *       the old one when its lease has run out.
  *   <li>If a stop is requested: leave. If a join has no response yet, or must wait: withdraw it.
  * </ol>
  *
@@ -34,6 +36,8 @@ public final class Membership {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(200);
     private static final Duration BACKOFF_MOST = Duration.ofSeconds(10);
     private static final Duration LASTING = Duration.ofMinutes(1);
+    private static final Duration SOONEST_LOOK = Duration.ofSeconds(1);
+    private static final Duration LATEST_LOOK = Duration.ofSeconds(30);
 
     /** Why the member's life ended. */
     public sealed interface Ending {
@@ -56,13 +60,12 @@ public final class Membership {
     private final RandomGenerator random;
     private final Heartbeats heartbeats;
     private final boolean waitsWhenReplaced;
-    private UUID instance = UUID.randomUUID();
+    private volatile UUID instance = UUID.randomUUID();
     private long highestHeld;
     private boolean member;
     private volatile @Nullable GroupFollower follower;
 
-    /** The follower of an incarnation that belongs to an earlier run of the application. */
-    private volatile @Nullable GroupFollower overtaken;
+    private final AtomicLong nextLookNanos = new AtomicLong(System.nanoTime());
 
     public Membership(
             NodeList nodes,
@@ -102,13 +105,37 @@ public final class Membership {
     public void joinAnew() {
         GroupFollower current = follower;
         if (current != null) {
-            overtaken = current;
-            current.doubt();
+            current.overtake();
+        }
+    }
+
+    /**
+     * Makes the nodes check whether the application has restarted, by repeating the join. If it has, they end the
+     * membership, and the stream shows that. Thread-safe.
+     *
+     * @param startedNanos the start of the process that may belong to a new run. The older it is, the less often the
+     *     nodes are asked
+     */
+    public void askAboutRun(long startedNanos) {
+        long pauseNanos =
+                Math.clamp((board.nanos() - startedNanos) / 10, SOONEST_LOOK.toNanos(), LATEST_LOOK.toNanos());
+        long due = nextLookNanos.get();
+        if (System.nanoTime() - due >= 0 && nextLookNanos.compareAndSet(due, System.nanoTime() + pauseNanos)) {
+            UUID asking = instance;
+            Thread.ofPlatform().name("look").daemon().start(() -> joinLoop.repeatOnce(asking));
         }
     }
 
     /** Runs until the member's life has ended. */
     public Ending live() {
+        try {
+            return joinAndFollow();
+        } finally {
+            endFollowing();
+        }
+    }
+
+    private Ending joinAndFollow() {
         Backoff rejoin = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         Backoff doubts = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         board.joining(instance);
@@ -151,17 +178,7 @@ public final class Membership {
                 }
             }
             long begunNanos = System.nanoTime();
-            GroupFollower following = new GroupFollower(
-                    nodes,
-                    path,
-                    board,
-                    stop,
-                    errors,
-                    random,
-                    highestHeld,
-                    board.now().view());
-            follower = following;
-            switch (following.follow()) {
+            switch (Objects.requireNonNull(follower).follow()) {
                 case GroupFollower.Outcome.Stopped _ -> {
                     return leave();
                 }
@@ -172,13 +189,13 @@ public final class Membership {
                     if (!doubt.asked() && stop.pause(doubts.next())) {
                         return leave();
                     }
-                    if (overtaken == following) {
-                        heartbeats.end();
-                        member = false;
-                        instance = UUID.randomUUID();
-                        board.joining(instance);
-                    }
-                    // otherwise the next join, by the same instance, shows whether it is still a member
+                    // the next join, by the same instance, shows whether it is still a member
+                }
+                case GroupFollower.Outcome.Overtaken _ -> {
+                    endFollowing();
+                    member = false;
+                    instance = UUID.randomUUID();
+                    board.joining(instance);
                 }
                 case GroupFollower.Outcome.Gone gone -> {
                     lose(gone.view(), gone.reason());
@@ -205,13 +222,13 @@ public final class Membership {
         if (!known && membership.incarnation() <= highestHeld) {
             return false;
         }
-        if (known) {
-            board.view(Math.max(membership.view(), 1), board.now().leader());
-        } else {
+        if (!known) {
+            endFollowing();
             highestHeld = membership.incarnation();
             member = true;
-            board.lentSince(in.askedNanos());
+            board.readers().lending().accepted(in.askedNanos());
             board.admitted(highestHeld, membership.view(), membership.monitor());
+            follower = new GroupFollower(nodes, path, board, stop, errors, random, highestHeld, membership.view());
         }
         Optional<HeartbeatKey> key = key(membership.heartbeat());
         if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {
@@ -228,8 +245,17 @@ public final class Membership {
         return id == null || key == null ? Optional.empty() : Optional.of(HeartbeatKey.of(id, key));
     }
 
-    private void lose(long view, String reason) {
+    private void endFollowing() {
         heartbeats.end();
+        GroupFollower current = follower;
+        follower = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    private void lose(long view, String reason) {
+        endFollowing();
         if (!member) {
             return;
         }
@@ -252,10 +278,10 @@ public final class Membership {
 
     /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */
     private Ending leave() {
-        heartbeats.end();
+        endFollowing();
         board.left();
         if (member) {
-            new Leaving(nodes, path, stop, errors).leave(highestHeld);
+            new Leaving(nodes, path, stop, errors).leave(highestHeld, board);
         }
         return new Ending.Stopped();
     }

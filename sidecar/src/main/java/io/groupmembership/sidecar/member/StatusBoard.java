@@ -3,12 +3,16 @@ package io.groupmembership.sidecar.member;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StreamLag;
+import io.groupmembership.sidecar.cluster.GroupEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +52,25 @@ public final class StatusBoard {
     private final LeaseClock clock;
     private final boolean leased;
     private Listener listener = NOBODY;
-    private volatile Self self = Self.joining(UUID.randomUUID());
+    private final Readers readers = new Readers(this);
+
+    /** {@code MEMBER} from the admission on, whatever the lease says. */
+    private MemberState phase = MemberState.JOINING;
+
+    private UUID instance = UUID.randomUUID();
+    private long incarnation;
+    private long view;
     private String monitor = "";
-    private final Lending lending = new Lending();
-    private volatile @Nullable Runnable laterRunAsks;
-    private volatile boolean asked;
-    private volatile boolean knows;
+    private @Nullable Long leaseEndsNanos;
+    private @Nullable DatagramPath heartbeatPath;
+    private Candidacy candidacy = new Candidacy(0, new Promises());
+    private StreamLag lag = new StreamLag(0);
+
+    /** Grows with everything that a waiting thread may care about. */
+    private long version;
+    /** The token in the last line about the lead, if that said "leading"; otherwise 0. */
+    private long toldToken;
+
     private Change told = new Change(0, MemberState.JOINING, 0);
     private final Deque<Change> recent = new ArrayDeque<>();
 
@@ -82,39 +99,68 @@ public final class StatusBoard {
         listener = newListener;
     }
 
-    public Self now() {
-        return leased ? self.at(clock.nanos()) : self;
-    }
-
-    /** Sets when the accepted join was sent, by the boot clock. */
-    void lentSince(long askedNanos) {
-        lending.accepted(askedNanos);
-    }
-
-    /**
-     * For an agent whose application is started by others.
-     *
-     * @param joinAnew makes the agent join again, to get another incarnation for a run of the application that began
-     *     after the last join
-     */
-    public void whenLaterRunAsks(Runnable joinAnew) {
-        laterRunAsks = joinAnew;
-    }
-
-    /**
-     * The state for a process whose application run started at this time, by the boot clock. It excludes the membership
-     * of an earlier run, as defined in {@link Lending}.
-     */
-    public Self nowFor(long startedNanos) {
-        Self current = now();
-        Runnable joinAnew = laterRunAsks;
-        if (joinAnew == null || lending.mayHave(startedNanos)) {
-            return current;
+    /** The state for the agent's own use. What the application is told comes from {@link #readers}. */
+    public synchronized Self now() {
+        long nowNanos = clock.nanos();
+        boolean hasLease = leaseEndsNanos != null && leaseEndsNanos - nowNanos > 0;
+        MemberState state = phase;
+        if (leased && phase == MemberState.MEMBER && !hasLease) {
+            state = leaseEndsNanos == null ? MemberState.JOINING : MemberState.FENCED;
         }
-        if (current.state() == MemberState.MEMBER) {
-            joinAnew.run();
+        return new Self(
+                state,
+                instance,
+                incarnation,
+                candidacy.token(),
+                hasLease && candidacy.leads(),
+                view,
+                leaseEndsNanos,
+                heartbeatPath,
+                nowNanos);
+    }
+
+    public Readers readers() {
+        return readers;
+    }
+
+    /** The lead of the present incarnation. Use it only with this board's lock. */
+    Candidacy candidacy() {
+        return candidacy;
+    }
+
+    /** The progress of the present incarnation's stream. Use it only with this board's lock. */
+    StreamLag lag() {
+        return lag;
+    }
+
+    public boolean isLeased() {
+        return leased;
+    }
+
+    public synchronized long version() {
+        return version;
+    }
+
+    /** Waits until the {@link #version} is another one, or until the time limit. */
+    public synchronized void awaitNews(long seenVersion, long limitNanos) throws InterruptedException {
+        long endNanos = System.nanoTime() + limitNanos;
+        for (long left = limitNanos; version == seenVersion && left > 0; left = endNanos - System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
         }
-        return current.withheld();
+    }
+
+    /** Reports a change of the lead, if there is one, and wakes waiting threads. */
+    synchronized void publish() {
+        long token = now().leads() ? candidacy.token() : 0;
+        if (token != toldToken && toldToken != 0) {
+            lines.accept("not-leading " + memberName + " token " + toldToken);
+        }
+        if (token != toldToken && token != 0) {
+            lines.accept("leading " + memberName + " token " + token);
+        }
+        toldToken = token;
+        version++;
+        notifyAll();
     }
 
     /**
@@ -136,16 +182,19 @@ public final class StatusBoard {
         return recent.stream().filter(change -> change.number > number).toList();
     }
 
-    synchronized void joining(UUID instance) {
-        fenceIfOver();
-        self = self.withInstance(instance).inState(MemberState.JOINING);
+    synchronized void joining(UUID newInstance) {
+        endLease(MemberState.JOINING);
+        instance = newInstance;
         change(MemberState.JOINING, "");
     }
 
-    synchronized void admitted(long incarnation, long view, String newMonitor) {
-        fenceIfOver();
-        self = self.withMembership(incarnation, view);
+    synchronized void admitted(long newIncarnation, long firstView, String newMonitor) {
+        endLease(MemberState.MEMBER);
+        incarnation = newIncarnation;
+        view = firstView;
         monitor = newMonitor;
+        candidacy = new Candidacy(newIncarnation, new Promises());
+        lag = new StreamLag(clock.nanos());
         if (leased) {
             line("admitted", admission());
         } else {
@@ -153,65 +202,79 @@ public final class StatusBoard {
         }
     }
 
-    synchronized void view(long view, @Nullable String leader) {
-        fenceIfOver();
-        self = self.withView(view, leader);
-    }
-
-    /** From now on, the application may rely on what it is told about the lead. Call this before telling it. */
-    public void askedForLead() {
-        asked = true;
-    }
-
-    /** The application itself has asked for no more work, so it knows that it must not lead. */
-    public void asksForWork(boolean asks) {
-        knows = !asks;
-    }
-
     /**
-     * Makes the member stop leading.
-     *
-     * @return the time at which the application knows this at the latest, by the lease's clock: what it was told before
-     *     is valid until then
+     * @param leads whether the view names this member as its leader
+     * @param own the member's entry; null if it has not changed
      */
-    synchronized long stepBack() {
-        self = self.inOrder(0);
-        Long ends = self.leaseEndsNanos();
-        return ends == null || !asked || knows ? clock.nanos() : ends;
+    synchronized void view(long number, boolean leads, GroupEvent.@Nullable Lead own) {
+        fenceIfOver();
+        view = number;
+        if (own != null) {
+            candidacy.listed(own.heldBack(), own.order());
+        }
+        candidacy.saw(number, leads);
+        lag.reached(number);
+        publish();
     }
 
-    /** Lets the member lead when its turn comes, with this token. */
-    synchronized void mayLead(long order) {
-        self = self.inOrder(order);
+    /** Ends the lead for the present token, without waiting for a view. */
+    public synchronized void stepDown() {
+        fenceIfOver();
+        candidacy.stepDown();
+        publish();
     }
 
     long nanos() {
         return clock.nanos();
     }
 
-    synchronized void removed(long view, String reason) {
-        fenceIfOver();
-        self = self.withView(view, null).inState(MemberState.REMOVED);
-        change(MemberState.REMOVED, " view " + view + " reason " + reason);
+    synchronized void removed(long number, String reason) {
+        endLease(MemberState.REMOVED);
+        view = number;
+        change(MemberState.REMOVED, " view " + number + " reason " + reason);
     }
 
     synchronized void left() {
-        fenceIfOver();
-        self = self.inState(MemberState.LEFT);
+        endLease(MemberState.LEFT);
         change(MemberState.LEFT, "");
     }
 
-    /** Extends the lease of this incarnation after a confirmation that arrived by this path. */
-    public synchronized void confirmed(long incarnation, long leaseEndsNanos, DatagramPath path) {
+    private void endLease(MemberState next) {
+        stepDown();
+        phase = next;
+        leaseEndsNanos = null;
+        heartbeatPath = null;
+    }
+
+    /**
+     * Notes the view number in a heartbeat. Call this before {@link #confirmed}, because the number may show that the
+     * agent's beliefs are void.
+     *
+     * @param intervalNanos between heartbeats; 0 if this one does not say
+     */
+    public synchronized void heardOf(long ofIncarnation, long number, long intervalNanos) {
         fenceIfOver();
-        boolean current = self.state() == MemberState.MEMBER && self.incarnation() == incarnation;
-        if (!current || leaseEndsNanos - clock.nanos() <= 0) {
+        if (ofIncarnation == incarnation) {
+            candidacy.heardOf(number);
+            lag.heardOf(number, intervalNanos, clock.nanos());
+            publish();
+        }
+    }
+
+    /** Extends the lease of this incarnation after a confirmation that arrived by this path. */
+    public synchronized void confirmed(long ofIncarnation, long endsNanos, DatagramPath path) {
+        fenceIfOver();
+        boolean current = phase == MemberState.MEMBER && incarnation == ofIncarnation;
+        if (!current || endsNanos - clock.nanos() <= 0) {
             return;
         }
-        self = self.withLease(leaseEndsNanos, path);
+        leaseEndsNanos = endsNanos;
+        heartbeatPath = path;
+        lag.leaseEndsAt(endsNanos, clock.nanos());
         if (told.state != MemberState.MEMBER) {
             believe();
         }
+        publish();
     }
 
     /**
@@ -219,44 +282,44 @@ public final class StatusBoard {
      * whenever time may have passed.
      */
     public synchronized void fenceIfOver() {
-        Long ends = self.leaseEndsNanos();
+        Long ends = leaseEndsNanos;
         if (told.state == MemberState.MEMBER && ends != null && ends - clock.nanos() <= 0) {
             change(MemberState.FENCED, "");
-            listener.fenced(self.incarnation());
+            listener.fenced(incarnation);
         }
     }
 
     /** Waits until there is a running lease, and returns the time at which it ends. */
     public synchronized long awaitLease() throws InterruptedException {
-        Long ends = self.leaseEndsNanos();
+        Long ends = leaseEndsNanos;
         while (told.state != MemberState.MEMBER || ends == null) {
             wait();
-            ends = self.leaseEndsNanos();
+            ends = leaseEndsNanos;
         }
         return ends;
     }
 
     private void believe() {
         change(MemberState.MEMBER, admission());
-        listener.believes(self.incarnation());
+        listener.believes(incarnation);
     }
 
     private String admission() {
-        return " view " + self.view() + " monitor " + monitor;
+        return " view " + view + " monitor " + monitor;
     }
 
     private void change(MemberState state, String more) {
-        told = new Change(told.number + 1, state, self.incarnation());
+        told = new Change(told.number + 1, state, incarnation);
         recent.add(told);
         if (recent.size() > MOST_RECENT) {
             recent.remove();
         }
         line(state.word(), state == MemberState.JOINING ? "" : more);
-        notifyAll();
+        publish();
     }
 
     private void line(String word, String more) {
-        boolean named = self.incarnation() != 0 && !word.equals(MemberState.JOINING.word());
-        lines.accept(word + " " + memberName + (named ? " incarnation " + self.incarnation() : "") + more);
+        boolean named = incarnation != 0 && !word.equals(MemberState.JOINING.word());
+        lines.accept(word + " " + memberName + (named ? " incarnation " + incarnation : "") + more);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class StopRequest {
     private final CountDownLatch requested = new CountDownLatch(1);
     private volatile long deadlineNanos;
+    private volatile BooleanSupplier applicationEnded = () -> false;
     private @Nullable Closeable endless;
 
     /** Requests the end within a time limit. Only the first request counts. */
@@ -28,6 +30,15 @@ public final class StopRequest {
             reading = endless;
         }
         closeQuietly(reading);
+    }
+
+    /** Sets how to find out whether no process of the application is left. Without this, that is never known. */
+    public void knowsApplication(BooleanSupplier hasEnded) {
+        applicationEnded = hasEnded;
+    }
+
+    boolean hasApplicationEnded() {
+        return applicationEnded.getAsBoolean();
     }
 
     public boolean isRequested() {

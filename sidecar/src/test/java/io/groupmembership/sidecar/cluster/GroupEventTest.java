@@ -19,8 +19,8 @@ class GroupEventTest {
     @Test
     void aViewTellsUnderWhichIncarnationItListsTheMember() throws IOException {
         assertThat(read(FakeNode.view(4, "b", "a", 17)))
-                .isEqualTo(new GroupEvent(true, 4, "b", 17, null, new GroupEvent.Lead(false, 17)));
-        assertThat(read(FakeNode.view(4, "b", "c", 17))).isEqualTo(new GroupEvent(true, 4, "b", 0, null, null));
+                .isEqualTo(new GroupEvent(true, 4, "b", 17, null, new GroupEvent.Lead(false, 17), false));
+        assertThat(read(FakeNode.view(4, "b", "c", 17))).isEqualTo(new GroupEvent(true, 4, "b", 0, null, null, false));
     }
 
     @Test
@@ -39,7 +39,7 @@ class GroupEventTest {
                 {"view":5,"leader":"a","joined":[],"left":[],"amended":[{"memberId":"b","incarnation":18,"ready":false},\
                 {"memberId":"a","incarnation":17,"drained":%s,"ready":%s,"leadOrder":%d}]}""";
         assertThat(read(change.formatted(true, true, 17)))
-                .isEqualTo(new GroupEvent(false, 5, "a", 0, null, new GroupEvent.Lead(true, 17)));
+                .isEqualTo(new GroupEvent(false, 5, "a", 0, null, new GroupEvent.Lead(true, 17), false));
         assertThat(read(change.formatted(false, false, 0)).lead()).isEqualTo(new GroupEvent.Lead(true, 0));
         assertThat(read(change.formatted(false, true, 20)).lead()).isEqualTo(new GroupEvent.Lead(false, 20));
         assertThat(read(change.formatted(true, true, 17).replace("\"a\",\"inc", "\"c\",\"inc"))
@@ -50,7 +50,7 @@ class GroupEventTest {
     @Test
     void anEmptyViewHasNoLeaderAndUnknownFieldsAreSkipped() throws IOException {
         assertThat(read("{\"later\":{\"view\":9,\"x\":[{}]},\"members\":[],\"leader\":null,\"view\":4}"))
-                .isEqualTo(new GroupEvent(true, 4, null, 0, null, null));
+                .isEqualTo(new GroupEvent(true, 4, null, 0, null, null, false));
     }
 
     @Test
@@ -66,7 +66,7 @@ class GroupEventTest {
         json.append("{\"memberId\":\"a\",\"incarnation\":17}]}");
 
         assertThat(read(json.toString()))
-                .isEqualTo(new GroupEvent(true, 200_000, "m0", 17, null, new GroupEvent.Lead(false, 17)));
+                .isEqualTo(new GroupEvent(true, 200_000, "m0", 17, null, new GroupEvent.Lead(false, 17), false));
     }
 
     @ParameterizedTest

@@ -182,10 +182,11 @@ class HeartbeatResponderTest {
 
         clock.advance(Duration.ofHours(8));
 
-        await().atMost(Duration.ofSeconds(2)).until(() -> lines().getLast().equals("fenced payments/a incarnation 17"));
+        await().atMost(Duration.ofSeconds(2)).until(() -> lines().contains("fenced payments/a incarnation 17"));
         monitor.confirm(ackOf(17), 12_000);
         await().until(() -> board.now().state() == MemberState.MEMBER);
         assertThat(lines())
+                .filteredOn(line -> !line.contains("leading"))
                 .containsExactly(
                         "admitted payments/a incarnation 17 view 3 monitor node-1",
                         "member payments/a incarnation 17 view 3 monitor node-1",

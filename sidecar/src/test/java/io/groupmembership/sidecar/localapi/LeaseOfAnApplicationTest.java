@@ -1,11 +1,13 @@
 package io.groupmembership.sidecar.localapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.member.GroupPath;
@@ -18,7 +20,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class LeaseOfAnApplicationTest {
     private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, BootClock.system());
+    private final List<String> calls = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private LocalApi api;
     private Lease lease;
@@ -41,7 +47,11 @@ class LeaseOfAnApplicationTest {
                 board,
                 new GroupPath("default", "payments", "a"),
                 new NodeList(List.of(node.address()), new Random(1)));
-        lease = Lease.of(URI.create("http://127.0.0.1:" + api.address().getPort()));
+        lease = Lease.of(agent());
+    }
+
+    private URI agent() {
+        return URI.create("http://127.0.0.1:" + api.address().getPort());
     }
 
     @AfterEach
@@ -76,7 +86,7 @@ class LeaseOfAnApplicationTest {
     @Test
     void theLeaseOfTheRunBeforeIsNotLentToThisOne() {
         AtomicInteger asked = new AtomicInteger();
-        board.whenLaterRunAsks(asked::incrementAndGet);
+        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
         StatusBoardAccess.member(board, 17, 3, "a");
         StatusBoardAccess.lentSince(board, 1);
         confirm(Duration.ofSeconds(60));
@@ -116,5 +126,121 @@ class LeaseOfAnApplicationTest {
         lease.close();
         assertThat(lease.isValid()).isFalse();
         assertThat(lease.incarnation()).isEmpty();
+    }
+
+    /** Replaces the lease with one that has callbacks, and lets the member lead. */
+    private void leadWithCallbacks(Duration term, LongConsumer onLoss) {
+        lease.close();
+        lease = Lease.of(agent(), new Lease.Listener() {
+            @Override
+            public void gained(long token) {
+                calls.add("gained " + token + " " + lease.leadership());
+            }
+
+            @Override
+            public void lost(long token) {
+                calls.add("lost " + token + " " + lease.leadership());
+                onLoss.accept(token);
+            }
+        });
+        lead(term);
+    }
+
+    private void lead(Duration term) {
+        StatusBoardAccess.member(board, 17, 3, "a");
+        confirm(term);
+        await().until(() -> lease.leadership().isPresent());
+    }
+
+    private boolean mayHandOver() {
+        return StatusBoardAccess.next(board) instanceof Step.GiveUp;
+    }
+
+    private void assertKeepsWaiting() {
+        await().during(Duration.ofMillis(300)).until(() -> !mayHandOver());
+    }
+
+    @Test
+    void aDrainIsAcknowledgedOnlyAfterTheCallbackHasReturned() {
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        leadWithCallbacks(Duration.ofMinutes(10), _ -> stopped.join());
+
+        StatusBoardAccess.drained(board, 17);
+        await().until(() -> calls.size() == 2);
+        assertThat(calls).containsExactly("gained 17 Optional[17]", "lost 17 Optional.empty");
+        assertKeepsWaiting();
+        assertThat(lease.isValid()).isTrue();
+
+        stopped.complete(true);
+        await().until(this::mayHandOver);
+    }
+
+    @Test
+    void aCallbackThatFailsAcknowledgesNothing() {
+        leadWithCallbacks(Duration.ofMinutes(10), _ -> {
+            throw new IllegalStateException("expected by the test");
+        });
+
+        StatusBoardAccess.drained(board, 17);
+        await().until(() -> calls.size() == 2);
+        lease.close();
+
+        assertKeepsWaiting();
+    }
+
+    @Test
+    void withoutACallbackOnlyClosingGivesThePromiseBack() {
+        lead(Duration.ofMinutes(10));
+
+        StatusBoardAccess.drained(board, 17);
+        await().until(() -> lease.leadership().isEmpty());
+        assertKeepsWaiting();
+
+        lease.close();
+        assertThat(mayHandOver()).isTrue();
+    }
+
+    @Test
+    void closingCallsTheCallbackAndGivesThePromiseBack() {
+        leadWithCallbacks(Duration.ofMinutes(10), _ -> {});
+
+        lease.close();
+        StatusBoardAccess.drained(board, 17);
+
+        assertThat(calls).endsWith("lost 17 Optional.empty");
+        assertThat(mayHandOver()).isTrue();
+    }
+
+    @Test
+    void theCallbackIsCalledAtTheEndOfTheLeaseThoughTheAgentIsGone() {
+        leadWithCallbacks(Duration.ofSeconds(3), _ -> {});
+
+        api.close();
+
+        await().until(() -> calls.contains("lost 17 Optional.empty"));
+    }
+
+    @Test
+    void drainingEndsTheLeadAtOnceAndThePromiseStillRunsOut() throws IOException {
+        lead(Duration.ofMinutes(10));
+
+        lease.drain();
+
+        assertThat(lease.leadership()).isEmpty();
+        assertThat(board.now().leads()).isFalse();
+        assertThat(mayHandOver()).isFalse();
+        lease.undrain();
+        assertThat(node.amendments())
+                .extracting(FakeNode.Seen::body)
+                .containsExactly("{\"drained\":true}", "{\"drained\":false}");
+    }
+
+    @Test
+    void aDrainThatFailsSaysWhyAndChangesNothing() {
+        lead(Duration.ofMinutes(10));
+        node.close();
+
+        assertThatThrownBy(lease::drain).isInstanceOf(IOException.class).hasMessageContaining("no node can answer");
+        assertThat(lease.leadership()).contains(17L);
     }
 }

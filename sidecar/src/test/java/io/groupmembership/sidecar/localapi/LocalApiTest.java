@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +134,97 @@ class LocalApiTest {
     }
 
     @Test
+    void aNamedReaderIsToldOfEachChangeAndAcknowledgesTheEndOfTheLead() throws IOException {
+        StatusBoardAccess.member(board, 17, 3, "a");
+        try (HttpCall call = open(NodeRequest.get("/v1/self?watch=true&reader=app-1"))) {
+            assertThat(call.header("Content-Type")).contains("text/event-stream");
+            assertThat(readUntil(call, "\n\n")).startsWith("event: self\ndata: {\"state\":\"joining\"");
+            confirm(Duration.ofSeconds(12));
+            assertThat(readUntil(call, "\n\n")).contains("\"leader\":true", "\"stopToken\":null");
+            assertThat(post("?reader=app-1&stopped=17", List.of(), 409)).contains("may still lead");
+            confirm(Duration.ofSeconds(13));
+            assertThat(readUntil(call, "\n\n")).contains("\"leaseRemainingMillis\":13000");
+
+            StatusBoardAccess.drained(board, 17);
+            assertThat(readUntil(call, "\n\n")).contains("\"leader\":false", "\"stopToken\":17");
+            post("?reader=app-2&stopped=17", List.of(), 200);
+            post("?reader=app-1&stopped=16", List.of(), 200);
+            post("?reader=app-1&stopped=17", List.of("Origin: http://example.org"), 403);
+            assertThat(StatusBoardAccess.next(board)).isInstanceOf(Step.Wait.class);
+
+            post("?reader=app-1&stopped=17", List.of(), 200);
+            assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(17));
+        }
+    }
+
+    @Test
+    void aPlainAnswerIsAPromiseThatASelfDrainDoesNotEnd() throws IOException {
+        StatusBoardAccess.member(board, 17, 3, "a");
+        confirm(Duration.ofSeconds(12));
+        assertThat(get("/v1/self", 200)).contains("\"leader\":true");
+
+        post("?drained=true", List.of(), 200);
+
+        assertThat(get("/v1/self", 200)).contains("\"leader\":false");
+        assertThat(StatusBoardAccess.next(board)).isInstanceOf(Step.Wait.class);
+        clock.advance(Duration.ofSeconds(13));
+        assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(17));
+    }
+
+    @Test
+    void aScriptWaitsForTheMembershipOrTheLead() throws Exception {
+        assertThat(get("/v1/self?wait=member&timeout=0", 503)).contains("joining");
+        FutureTask<String> waiting = new FutureTask<>(() -> get("/v1/self?wait=member&timeout=30s", 200));
+        Thread.ofVirtual().start(waiting);
+
+        StatusBoardAccess.member(board, 17, 3, "b");
+        confirm(Duration.ofSeconds(12));
+
+        assertThat(waiting.get(10, TimeUnit.SECONDS)).contains("\"state\":\"member\"");
+        assertThat(get("/v1/self?wait=leader&timeout=0", 503)).contains("does not lead");
+        StatusBoardAccess.member(board, 17, 4, "a");
+        confirm(Duration.ofSeconds(12));
+        assertThat(get("/v1/self?wait=leader", 200)).contains("\"leader\":true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET,wait=boss,wait must be member or leader",
+        "GET,wait=member&timeout=soon,timeout must be",
+        "GET,wait=member&timeout=9999,timeout must be",
+        "GET,wait=member&watch=true,wait can't be combined",
+        "GET,watch=yes,watch must be true or false",
+        "GET,watch=true&reader=a%20b,reader must be",
+        "POST,stopped=17,reader is required",
+        "POST,reader=a&stopped=x,stopped must be",
+        "DELETE,x=1,reader is required"
+    })
+    void aBadParameterOfSelfIsNamed(String method, String query, String message) throws IOException {
+        try (HttpCall call = open(new NodeRequest(method, "/v1/self?" + query, List.of(), null))) {
+            assertThat(call.status()).isEqualTo(400);
+            assertThat(new String(call.bodyOfAtMost(1_000), StandardCharsets.UTF_8))
+                    .contains(message);
+        }
+    }
+
+    @Test
+    void streamsOfSelfAreLimitedAndOneThatEndsMakesRoom() throws IOException {
+        List<HttpCall> streams = new ArrayList<>();
+        for (int i = 0; i < SelfApi.MAX_WAITING; i++) {
+            streams.add(open(NodeRequest.get("/v1/self?watch=true&reader=r" + i)));
+        }
+        assertThat(get("/v1/self?wait=member", 429)).contains("at most 32");
+        get("/v1/self", 200);
+
+        streams.getFirst().close();
+
+        await().untilAsserted(() -> get("/v1/self?wait=member&timeout=0", 503));
+        for (HttpCall stream : streams) {
+            stream.close();
+        }
+    }
+
+    @Test
     void aProcessMaySayWhenItWasStarted() throws IOException {
         StatusBoardAccess.member(board, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
@@ -141,7 +235,7 @@ class LocalApiTest {
                 .as("an agent that has started the application itself")
                 .contains("\"incarnation\":17");
 
-        board.whenLaterRunAsks(asked::incrementAndGet);
+        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
         assertThat(get("/v1/self?x=1&started=" + now, 200)).contains("\"state\":\"joining\"", "\"incarnation\":null");
         assertThat(asked).hasValue(1);
         get("/v1/self?started=" + (now + Duration.ofHours(1).toNanos()), 400);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,6 +112,21 @@ class MembershipTest {
                 board.now().state() == MemberState.MEMBER && board.now().incarnation() == incarnation);
     }
 
+    /** This board has no lease, without which the member never says that it leads. */
+    private boolean wouldLead() {
+        synchronized (board) {
+            return board.candidacy().leads();
+        }
+    }
+
+    private Self toldTo(long startedNanos) {
+        return board.readers()
+                .open(Promises.UNNAMED, OptionalLong.of(startedNanos))
+                .answer()
+                .orElseThrow()
+                .self();
+    }
+
     private void amended(long view, String leader, boolean drained, long leadOrder) {
         node.event("view", view, """
                 {"view":%d,"leader":"%s","joined":[],"left":[],"amended":[{"memberId":"a","incarnation":17,"drained":%s,\
@@ -122,14 +139,14 @@ class MembershipTest {
         start(node.address());
         awaitMember(17);
         node.event("view", 3, FakeNode.change(3, "a", "z", 1, "left"));
-        await().until(() -> board.now().leads("a"));
+        await().until(() -> wouldLead());
 
         amended(4, "a", true, 17);
         await().until(() -> !node.amendments().isEmpty());
-        assertThat(board.now().leads("a")).isFalse();
+        assertThat(wouldLead()).isFalse();
         assertThat(node.amendments()).singleElement().satisfies(given -> {
             assertThat(given.path()).isEqualTo("/v1/namespaces/default/groups/payments/members/a?incarnation=17");
-            assertThat(given.body()).isEqualTo("{\"lead\":false}");
+            assertThat(given.body()).isEqualTo("{\"lead\":false,\"token\":17}");
         });
 
         amended(5, "b", true, 0);
@@ -137,7 +154,7 @@ class MembershipTest {
         await().until(() -> node.amendments().size() == 2);
         assertThat(node.amendments().getLast().body()).isEqualTo("{\"lead\":true}");
         amended(7, "a", false, 20);
-        await().until(() -> board.now().leads("a"));
+        await().until(() -> wouldLead());
         assertThat(board.now().token()).isEqualTo(20);
         assertThat(node.amendments()).hasSize(2);
     }
@@ -149,10 +166,10 @@ class MembershipTest {
         awaitMember(17);
         assertThat(answeredFor).hasValue(17);
         node.event("view", 3, FakeNode.change(3, "a", "z", 1, "left"));
-        await().until(() -> board.now().leads("a"));
+        await().until(() -> wouldLead());
         node.event("view", 4, FakeNode.change(4, "b", "z", 2, "left"));
         await().until(() -> board.now().view() == 4);
-        assertThat(board.now().leads("a")).isFalse();
+        assertThat(wouldLead()).isFalse();
 
         stop.request(Duration.ofSeconds(5));
 
@@ -215,23 +232,23 @@ class MembershipTest {
     void aLaterRunOfTheApplicationGetsAnIncarnationOfItsOwn() {
         node.onJoinAdmit(17, 3);
         Membership membership = start(node.address());
-        board.whenLaterRunAsks(membership::joinAnew);
+        StatusBoardAccess.whenLaterRunAsks(board, membership::joinAnew);
         awaitMember(17);
         await().until(() -> node.watchesSeen().size() == 1);
         long before = BootClock.system().nanos() - Duration.ofMinutes(1).toNanos();
         // an application has run for a moment before it asks
         long later = BootClock.system().nanos() - Duration.ofMillis(20).toNanos();
 
-        assertThat(board.nowFor(before).incarnation()).isEqualTo(17);
-        assertThat(board.nowFor(later).incarnation()).isZero();
-        assertThat(board.nowFor(later).state()).isEqualTo(MemberState.JOINING);
+        assertThat(toldTo(before).incarnation()).isEqualTo(17);
+        assertThat(toldTo(later).incarnation()).isZero();
+        assertThat(toldTo(later).state()).isEqualTo(MemberState.JOINING);
 
         node.onJoin(Answer.of(409, FakeNode.problem(409, "another instance", null, 17L)));
         await().until(() -> node.seen("POST").size() == 3);
         assertThat(answeredFor).hasValue(0);
-        assertThat(board.nowFor(later).incarnation()).isZero();
+        assertThat(toldTo(later).incarnation()).isZero();
         node.onJoinAdmit(18, 5);
-        await().until(() -> board.nowFor(later).incarnation() == 18);
+        await().until(() -> toldTo(later).incarnation() == 18);
         assertThat(node.seen("POST").getLast().body()).contains("\"replaces\":17");
         assertThat(instanceOf(node.seen("POST").getLast()))
                 .isNotEqualTo(instanceOf(node.seen("POST").getFirst()));
@@ -242,7 +259,7 @@ class MembershipTest {
         node.onJoinAdmit(17, 3);
         Membership membership = start(node.address());
         AtomicLong asked = new AtomicLong();
-        board.whenLaterRunAsks(asked::incrementAndGet);
+        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
         awaitMember(17);
         await().until(() -> node.watchesSeen().size() == 1);
         long later = BootClock.system().nanos();
@@ -250,7 +267,7 @@ class MembershipTest {
         membership.askForKey();
         await().until(() -> keyIds.equals(List.of(1, 2)));
 
-        assertThat(board.nowFor(later).incarnation()).isZero();
+        assertThat(toldTo(later).incarnation()).isZero();
         assertThat(asked).hasValue(1);
     }
 
@@ -621,7 +638,7 @@ class MembershipTest {
         node.event("snapshot", 8, FakeNode.view(8, "a", "a", 17));
         await().until(() -> board.now().view() == 8);
         assertThat(node.watchesSeen()).extracting(Seen::lastEventId).containsExactly("2", null);
-        assertThat(board.now().leads("a")).isTrue();
+        assertThat(wouldLead()).isTrue();
     }
 
     @Test
@@ -637,7 +654,7 @@ class MembershipTest {
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9)));
         await().until(() -> node.watchesSeen().size() == 4);
         node.event("view", 9, FakeNode.change(9, "a", "z", 2, "left"));
-        await().until(() -> board.now().leads("a"));
+        await().until(() -> wouldLead());
 
         assertThat(instanceOf(node.seen("POST").get(1)))
                 .isEqualTo(instanceOf(node.seen("POST").get(0)));

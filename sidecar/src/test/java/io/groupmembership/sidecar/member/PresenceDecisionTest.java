@@ -11,11 +11,11 @@ class PresenceDecisionTest {
     private static final long KNOWN = 5;
 
     private static PresenceDecision fullView(long view, long listed) {
-        return PresenceDecision.of(new GroupEvent(true, view, "b", listed, null, null), OWN, KNOWN);
+        return PresenceDecision.of(new GroupEvent(true, view, "b", listed, null, null, false), OWN, KNOWN);
     }
 
     private static PresenceDecision change(long view, @Nullable String leftReason) {
-        return PresenceDecision.of(new GroupEvent(false, view, "b", 0, leftReason, null), OWN, KNOWN);
+        return PresenceDecision.of(new GroupEvent(false, view, "b", 0, leftReason, null, false), OWN, KNOWN);
     }
 
     @Test

@@ -3,13 +3,17 @@ package io.groupmembership.sidecar.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.cluster.GroupEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -53,16 +57,16 @@ class StatusBoardTest {
     void beliefBeginsWithTheFirstConfirmation() {
         board.joining(UUID.randomUUID());
         board.admitted(17, 3, "node-1");
-        board.view(3, "a");
+        board.view(3, true, null);
         assertThat(state()).isEqualTo(MemberState.JOINING);
-        assertThat(board.now().leads("a")).isFalse();
+        assertThat(board.now().leads()).isFalse();
         assertThat(board.now().leaseRemainingMillis()).isNull();
         assertThat(told).isEmpty();
 
         confirm(17);
 
         assertThat(state()).isEqualTo(MemberState.MEMBER);
-        assertThat(board.now().leads("a")).isTrue();
+        assertThat(board.now().leads()).isTrue();
         assertThat(board.now().leaseRemainingMillis()).isEqualTo(1_000);
         assertThat(board.now().leaseEndsNanos()).isEqualTo(clock.nanos() + LEASE.toNanos());
         assertThat(told).containsExactly("believes 17");
@@ -70,45 +74,80 @@ class StatusBoardTest {
                 .containsExactly(
                         "joining payments/a",
                         "admitted payments/a incarnation 17 view 3 monitor node-1",
-                        "member payments/a incarnation 17 view 3 monitor node-1");
+                        "member payments/a incarnation 17 view 3 monitor node-1",
+                        "leading payments/a token 17");
     }
 
     @Test
-    void anApplicationThatWasToldThatItLeadsKnowsBetterWhenThatLeaseIsOver() {
+    void aDrainedLeaderWaitsUntilWhatItToldItsApplicationHasExpired() {
         board.admitted(17, 3, "node-1");
-        board.view(3, "a");
+        board.view(3, true, null);
         confirm(17);
-        long ends = clock.nanos() + LEASE.toNanos();
-        assertThat(board.stepBack()).as("nobody has asked").isEqualTo(clock.nanos());
-        board.mayLead(17);
+        StatusBoardAccess.drained(board, 17);
+        assertThat(StatusBoardAccess.next(board)).as("nobody has asked").isEqualTo(new Step.GiveUp(17));
 
-        board.askedForLead();
-        assertThat(board.now().leads("a")).isTrue();
-        assertThat(board.stepBack()).isEqualTo(ends);
-        assertThat(board.now().leads("a")).isFalse();
+        board.view(5, true, new GroupEvent.Lead(false, 20));
+        Self answer = board.readers()
+                .open(Promises.UNNAMED, OptionalLong.empty())
+                .answer()
+                .orElseThrow()
+                .self();
+        assertThat(answer).matches(Self::leads).extracting(Self::token).isEqualTo(20L);
+
+        board.stepDown();
+        assertThat(board.now().leads()).isFalse();
         assertThat(state()).isEqualTo(MemberState.MEMBER);
+        assertThat(StatusBoardAccess.next(board))
+                .as("although it asked by itself")
+                .isInstanceOf(Step.Wait.class);
+        clock.advance(LEASE.plusMillis(10));
+        assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(20));
 
-        board.mayLead(20);
-        assertThat(board.now())
-                .matches(self -> self.leads("a"))
-                .extracting(Self::token)
-                .isEqualTo(20L);
-        board.asksForWork(false);
-        assertThat(board.stepBack()).as("it asked by itself").isEqualTo(clock.nanos());
+        board.view(6, false, new GroupEvent.Lead(true, 0));
         assertThat(board.now().token()).as("a token never becomes smaller").isEqualTo(20);
         assertThat(board.now().incarnation()).isEqualTo(17);
+        assertThat(lines())
+                .filteredOn(line -> line.contains("leading"))
+                .containsExactly(
+                        "leading payments/a token 17",
+                        "not-leading payments/a token 17",
+                        "leading payments/a token 20",
+                        "not-leading payments/a token 20");
+    }
+
+    @Test
+    void aHeartbeatOfALaterEpochDoesNotReviveTheLead() {
+        board.admitted(17, 3, "node-1");
+        board.view(3, true, null);
+        confirm(17);
+        clock.advance(LEASE);
+
+        board.heardOf(17, (1L << 40) + 1, 0);
+        confirm(17);
+
+        assertThat(state()).isEqualTo(MemberState.MEMBER);
+        assertThat(board.now().leads()).isFalse();
+    }
+
+    @Test
+    void aMemberWithoutALeaseNeverSaysThatItLeads() {
+        StatusBoard without = StatusBoard.withoutLease("payments/a", _ -> {});
+        without.admitted(17, 3, "node-1");
+        without.view(3, true, null);
+
+        assertThat(without.now().leads()).isFalse();
     }
 
     @Test
     void whoAsksIsToldOfTheFenceBeforeAnybodyHasLooked() {
         board.admitted(17, 3, "node-1");
-        board.view(3, "a");
+        board.view(3, true, null);
         confirm(17);
         clock.advance(LEASE.minusNanos(1));
         assertThat(state()).isEqualTo(MemberState.MEMBER);
         clock.advance(Duration.ofNanos(1));
         assertThat(state()).isEqualTo(MemberState.FENCED);
-        assertThat(board.now().leads("a")).isFalse();
+        assertThat(board.now().leads()).isFalse();
         assertThat(board.now().leaseRemainingMillis()).isZero();
         assertThat(told).containsExactly("believes 17");
     }

@@ -1,0 +1,107 @@
+package io.groupmembership.protocol.client;
+
+import io.groupmembership.protocol.events.EventStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** The requests of one reader to its agent's {@code /v1/self}. */
+final class AgentCalls {
+    private static final int LIMIT_MILLIS = 2_000;
+    /** An agent sends something every 15 seconds, and may need 30 to find a node that answers. */
+    private static final int LONG_LIMIT_MILLIS = 45_000;
+
+    private static final int MAX_BYTES = 64 * 1024;
+
+    private final URI agent;
+    private final String reader = "reader=" + UUID.randomUUID();
+    private final String started =
+            ProcessStart.ofContainer().map(nanos -> "&started=" + nanos).orElse("");
+
+    AgentCalls(URI agent) {
+        this.agent = agent;
+    }
+
+    /**
+     * Passes on the agent's answers until its stream ends. An older agent ignores the parameters that it does not
+     * know, and answers once.
+     *
+     * @param answers returns whether it wants more
+     */
+    void follow(Predicate<String> answers) throws IOException {
+        if (!read("watch=true&" + reader + started, answers)) {
+            // the agent has no room for another stream
+            read("watch=false" + started, answers);
+        }
+    }
+
+    private boolean read(String query, Predicate<String> answers) throws IOException {
+        HttpURLConnection connection = open("GET", query, LONG_LIMIT_MILLIS);
+        try {
+            if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+                return false;
+            }
+            InputStream in = connection.getInputStream();
+            if (!"text/event-stream".equals(connection.getContentType())) {
+                var _ = answers.test(text(in));
+                return true;
+            }
+            EventStream events = new EventStream(in);
+            Optional<String> answer;
+            do {
+                answer = events.next((_, data) -> text(data)).map(EventStream.Event::data);
+            } while (answer.filter(answers).isPresent());
+            return true;
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    /** Tells the agent that nothing acts with this token any more. */
+    void acknowledge(long token) throws IOException {
+        send("POST", reader + "&stopped=" + token, LIMIT_MILLIS);
+    }
+
+    /** Gives back this reader's promise, and ends its stream. */
+    void close() throws IOException {
+        send("DELETE", reader, LIMIT_MILLIS);
+    }
+
+    void drain(boolean drained) throws IOException {
+        send("POST", "drained=" + drained, LONG_LIMIT_MILLIS);
+    }
+
+    private void send(String method, String query, int limitMillis) throws IOException {
+        HttpURLConnection connection = open(method, query, limitMillis);
+        try {
+            int status = connection.getResponseCode();
+            if (status != HttpURLConnection.HTTP_OK) {
+                InputStream problem = connection.getErrorStream();
+                throw new IOException("the agent answered with HTTP status " + status
+                        + (problem == null ? "" : ": " + text(problem)));
+            }
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private HttpURLConnection open(String method, String query, int limitMillis) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) agent.resolve("/v1/self?" + query).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setConnectTimeout(LIMIT_MILLIS);
+        connection.setReadTimeout(limitMillis);
+        connection.setUseCaches(false);
+        return connection;
+    }
+
+    private static String text(InputStream in) throws IOException {
+        return new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,136 @@
+package io.groupmembership.protocol.client;
+
+import io.groupmembership.protocol.clock.LeaseClock;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Calls a {@link Lease.Listener} on a thread of its own, and tells the agent once the application has stopped leading.
+ * A slow callback must not delay the thread that renews the lease.
+ */
+final class LeadCallbacks {
+    private static final System.Logger LOG = System.getLogger(Lease.class.getName());
+    private static final long IDLE_MILLIS = 1_000;
+
+    private final Lease.Listener listener;
+    private final AgentCalls agent;
+    private final LongSupplier leading;
+    private final Thread thread;
+    private final Semaphore news = new Semaphore(0);
+
+    /** The token of the last call of {@code gained}, until {@code lost} is called; otherwise 0. */
+    private volatile long announced;
+    /** The token that the agent waits for; otherwise 0. */
+    private volatile long stopToken;
+
+    private volatile boolean closed;
+    private long acknowledged;
+    /** The last token for which {@code lost} threw an exception, so that the application may still use it. */
+    private long failed;
+
+    /** @param leading the token with which the agent lets this process lead now; 0 if there is none */
+    LeadCallbacks(Lease.Listener listener, AgentCalls agent, LongSupplier leading) {
+        this.listener = listener;
+        this.agent = agent;
+        this.leading = leading;
+        this.thread = Thread.ofPlatform().name("lease callbacks").daemon().unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    boolean hasAnnounced(long token) {
+        return announced == token;
+    }
+
+    /** Call this after {@code leading} has changed. */
+    void changed(long newStopToken) {
+        stopToken = newStopToken;
+        news.release();
+    }
+
+    /** Call this once {@code leading} is 0 for good. Waits for the last callback, but no longer than the limit. */
+    void close(Duration limit) {
+        closed = true;
+        news.release();
+        try {
+            if (!thread.equals(Thread.currentThread())) {
+                thread.join(limit);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        while (!closed || announced != 0) {
+            if (!step()) {
+                awaitNews();
+            }
+        }
+        try {
+            if (failed == 0) {
+                agent.close();
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "the promise was not given back, and runs out", e);
+        }
+    }
+
+    /** Returns whether there was something to do. */
+    private boolean step() {
+        // in this order: once the agent waits for a token, it never lets this process lead with it again
+        long stop = stopToken;
+        long token = leading.getAsLong();
+        long before = announced;
+        if (before != 0 && before != token) {
+            announced = 0;
+            failed = call(() -> listener.lost(before)) ? 0 : before;
+            return true;
+        }
+        if (stop != 0 && stop != acknowledged && stop != failed) {
+            acknowledge(stop);
+            return true;
+        }
+        if (before == 0 && token != 0) {
+            announced = token;
+            call(() -> listener.gained(token));
+            return true;
+        }
+        return false;
+    }
+
+    private void acknowledge(long token) {
+        acknowledged = token;
+        try {
+            agent.acknowledge(token);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "the promise was not given back, and runs out", e);
+        }
+    }
+
+    private static boolean call(Runnable callback) {
+        try {
+            callback.run();
+            return true;
+        } catch (RuntimeException | Error e) {
+            LOG.log(Level.WARNING, "a listener of the lease failed", e);
+            return false;
+        }
+    }
+
+    /** A leader checks often, because a wait does not count the time during which the machine is suspended. */
+    private void awaitNews() {
+        try {
+            var _ = news.tryAcquire(announced == 0 ? IDLE_MILLIS : LeaseClock.LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            news.drainPermits();
+        } catch (InterruptedException e) {
+            // only a callback can have set the flag, and the listener still needs this thread
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.groupmembership.protocol.lease;
+
+import io.groupmembership.protocol.Limits;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The agent's side of the lead, for one incarnation: when it may tell its application "you lead", and when it may let
+ * the next member lead.
+ *
+ * <ol>
+ *   <li>The member leads while the newest view names it, and its lease is valid. Each answer that says so is one of its
+ *       {@link Promises}.
+ *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
+ *       request or acknowledgement that names the token does no harm.
+ *   <li>It gives up a retired token, or says goodbye, only when no promise is left.
+ *   <li>A member without a token that is not held back asks for a new one.
+ *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
+ *       has seen, and tokens that others have used.
+ * </ol>
+ *
+ * <p>Not thread-safe.
+ */
+public class Candidacy {
+    /** What the agent has to ask of the nodes. It repeats a request until a view shows the result. */
+    public sealed interface Step {
+        record Nothing() implements Step {}
+
+        /** Promises are left for this long, unless they are given back. */
+        record Wait(long nanos) implements Step {}
+
+        record GiveUp(long token) implements Step {}
+
+        record AskForToken() implements Step {}
+    }
+
+    /** How a member that has stepped down may end. */
+    public enum Goodbye {
+        /** No promise is left: it may be removed at once. */
+        LEAVE,
+        /** The readers that have promises are connected, and may give them back. */
+        WAIT,
+        /** It must stay in the view until its lease has expired. */
+        REVOKE
+    }
+
+    private final long incarnation;
+    private final Promises promises;
+    /** As in the newest view; 0 if the member can't lead. */
+    private long order;
+    /** The largest order so far. */
+    private long token;
+    /** The largest token that is never used again. */
+    private long retired;
+
+    private boolean heldBack;
+    private boolean named;
+    private boolean voided;
+
+    public Candidacy(long incarnation, Promises promises) {
+        this.incarnation = incarnation;
+        this.promises = promises;
+        this.order = incarnation;
+        this.token = incarnation;
+    }
+
+    // ---- what the nodes say
+
+    /**
+     * The member's own entry in the next view.
+     *
+     * @param isHeldBack whether it is drained or not ready
+     */
+    public void listed(boolean isHeldBack, long newOrder) {
+        heldBack = isHeldBack;
+        order = newOrder;
+        token = Math.max(token, newOrder);
+        if (isHeldBack || newOrder == 0) {
+            retired = token;
+        }
+    }
+
+    /** @param namesMember whether this member is the view's leader */
+    public void saw(long view, boolean namesMember) {
+        named = namesMember;
+        heardOf(view);
+    }
+
+    /** A view with this number exists, as a heartbeat shows. */
+    public void heardOf(long view) {
+        voided |= view >> Limits.EPOCH_SHIFT > incarnation >> Limits.EPOCH_SHIFT;
+    }
+
+    // ---- what the application is told
+
+    /** The fencing token: the incarnation, or the larger number with which the member may lead again. */
+    public long token() {
+        return token;
+    }
+
+    /** Whether the member leads, provided that its lease is valid. */
+    public boolean leads() {
+        return named && order > retired && !voided;
+    }
+
+    /** Whether the agent must join again, as a new instance. */
+    public boolean isVoid() {
+        return voided;
+    }
+
+    /** Call this before a reader is told that the member leads until the end of its lease. */
+    public void promise(String reader, long untilNanos, long nowNanos) {
+        promises.make(reader, token, untilNanos, nowNanos);
+    }
+
+    /** The retired token that this reader should acknowledge. */
+    public OptionalLong toAcknowledge(String reader, long nowNanos) {
+        OptionalLong promised = promises.tokenOf(reader, nowNanos);
+        return promised.orElse(Long.MAX_VALUE) <= retired ? promised : OptionalLong.empty();
+    }
+
+    /**
+     * A reader has stopped acting with a token.
+     *
+     * @return false if the member may still lead with it: an answer that says so may be on its way to the reader
+     */
+    public boolean acknowledged(String reader, long stoppedToken, long nowNanos) {
+        if (toAcknowledge(reader, nowNanos).equals(OptionalLong.of(stoppedToken))) {
+            promises.giveBack(reader);
+        }
+        return stoppedToken <= retired || stoppedToken != token;
+    }
+
+    /** A reader has stopped, and reads no more answers. */
+    public void closed(String reader) {
+        promises.giveBack(reader);
+    }
+
+    // ---- the end of the lead
+
+    /** Retires the token if the member leads. */
+    public void stepDown() {
+        if (named) {
+            retired = token;
+        }
+    }
+
+    public Step next(long nowNanos) {
+        if (order == 0) {
+            return heldBack ? new Step.Nothing() : new Step.AskForToken();
+        }
+        if (order > retired) {
+            return new Step.Nothing();
+        }
+        long leftNanos = promises.leftNanos(nowNanos);
+        return leftNanos > 0 ? new Step.Wait(leftNanos) : new Step.GiveUp(order);
+    }
+
+    /**
+     * @param applicationEnded whether no process of the application is left. A reader that is still connected then
+     *     belongs to something else, and keeps its promise
+     * @param connected the named readers whose streams are open
+     */
+    public Goodbye goodbye(boolean applicationEnded, Set<String> connected, long nowNanos) {
+        if (applicationEnded) {
+            promises.retainOnly(connected);
+        }
+        if (promises.leftNanos(nowNanos) == 0) {
+            return Goodbye.LEAVE;
+        }
+        return promises.areAllHeldBy(connected, nowNanos) ? Goodbye.WAIT : Goodbye.REVOKE;
+    }
+}

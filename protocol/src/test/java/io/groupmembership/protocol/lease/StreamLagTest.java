@@ -1,0 +1,55 @@
+package io.groupmembership.protocol.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class StreamLagTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final StreamLag lag = new StreamLag(0);
+
+    @BeforeEach
+    void follow() {
+        lag.reached(3);
+        lag.leaseEndsAt(100 * SECOND, 0);
+    }
+
+    @Test
+    void aQuietStreamIsKeptUntilTheLeaseHasRunOut() {
+        lag.heardOf(3, 5 * SECOND, 10 * SECOND);
+
+        assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(91 * SECOND);
+    }
+
+    @Test
+    void aStreamThatIsBehindGetsASecondOrAnIntervalFromTheFirstSign() {
+        lag.heardOf(4, 5 * SECOND, 10 * SECOND);
+        assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
+
+        lag.heardOf(5, SECOND / 10, 10 * SECOND + SECOND / 10);
+        assertThat(lag.leftNanos(10 * SECOND + SECOND / 10)).isZero();
+    }
+
+    @Test
+    void aLargeViewMayTakeItsTimeWhileBytesArrive() {
+        lag.heardOf(4, 5 * SECOND, 10 * SECOND);
+        lag.progressed(20 * SECOND);
+
+        assertThat(lag.leftNanos(20 * SECOND)).isEqualTo(SECOND);
+    }
+
+    @Test
+    void movesThatBringNothingGetRarerUpToEightSeconds() {
+        lag.heardOf(5, 5 * SECOND, 0);
+        for (long expected : new long[] {2, 4, 8, 8}) {
+            lag.moved(10 * SECOND);
+            assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(expected * SECOND);
+        }
+
+        lag.reached(4);
+
+        assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
+    }
+}

@@ -1,0 +1,102 @@
+package io.groupmembership.sidecar.localapi;
+
+import io.groupmembership.protocol.lease.Promises;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The parameters of {@code /v1/self}. Unknown ones are ignored, so that newer applications work with this agent. */
+final class SelfQuery {
+    private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(1);
+    private static final int MAX_TIMEOUT_SECONDS = 3_000;
+    /** Tolerance, because clocks have a limited resolution: a new process may seem to start slightly in the future. */
+    private static final Duration MAX_AHEAD = Duration.ofSeconds(1);
+
+    /** Its message names the parameter. */
+    static final class Invalid extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Invalid(String message) {
+            super(message);
+        }
+    }
+
+    private final Map<String, String> values = new HashMap<>();
+
+    SelfQuery(String query) {
+        for (String part : query.split("&", -1)) {
+            int equals = part.indexOf('=');
+            values.putIfAbsent(
+                    equals < 0 ? part : part.substring(0, equals), equals < 0 ? "" : part.substring(equals + 1));
+        }
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    boolean watches() throws Invalid {
+        return get("watch", "true|false", "true or false").equals(Optional.of("true"));
+    }
+
+    /** {@link Promises#UNNAMED} if there is none. */
+    String reader() throws Invalid {
+        return get("reader", "[A-Za-z0-9._-]{1,64}", "1 to 64 letters, digits, dots, hyphens or underscores")
+                .orElse(Promises.UNNAMED);
+    }
+
+    String requiredReader() throws Invalid {
+        if (!has("reader")) {
+            throw new Invalid("reader is required: the name in /v1/self?watch=true&reader=NAME");
+        }
+        return reader();
+    }
+
+    long stopped() throws Invalid {
+        return Long.parseLong(
+                get("stopped", "[1-9][0-9]{0,17}", "the stopToken of an event").orElseThrow());
+    }
+
+    /** "member" or "leader". */
+    Optional<String> waitsFor() throws Invalid {
+        Optional<String> goal = get("wait", "member|leader", "member or leader");
+        if (goal.isPresent() && watches()) {
+            throw new Invalid("wait can't be combined with watch");
+        }
+        return goal;
+    }
+
+    Duration timeout() throws Invalid {
+        String rule = "0 to " + MAX_TIMEOUT_SECONDS + " seconds, as in timeout=30";
+        Duration timeout = get("timeout", "[0-9]{1,4}s?", rule)
+                .map(text -> Duration.ofSeconds(Long.parseLong(text.replace("s", ""))))
+                .orElse(USUAL_TIMEOUT);
+        if (timeout.toSeconds() > MAX_TIMEOUT_SECONDS) {
+            throw new Invalid("timeout must be " + rule);
+        }
+        return timeout;
+    }
+
+    /** A value that is not a number is ignored, as in earlier releases. */
+    OptionalLong startedNanos(long nowNanos) throws Invalid {
+        String text = values.getOrDefault("started", "");
+        if (!text.matches("[0-9]{1,18}")) {
+            return OptionalLong.empty();
+        }
+        long started = Long.parseLong(text);
+        if (started - nowNanos > MAX_AHEAD.toNanos()) {
+            throw new Invalid("started must not be later than now, in nanoseconds of CLOCK_BOOTTIME");
+        }
+        return OptionalLong.of(started);
+    }
+
+    private Optional<String> get(String name, String pattern, String rule) throws Invalid {
+        String value = values.get(name);
+        if (value != null && !value.matches(pattern)) {
+            throw new Invalid(name + " must be " + rule);
+        }
+        return Optional.ofNullable(value);
+    }
+}
