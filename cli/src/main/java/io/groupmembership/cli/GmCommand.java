@@ -140,7 +140,7 @@ public final class GmCommand implements Callable<Integer> {
                         invocation,
                         "simulate",
                         "Test the protocol in a simulator with faults: gm simulate [--seeds N] [--from S]"
-                                + " [--minutes M] [--seed S]."));
+                                + " [--minutes M] [--only KIND] [--seed S]."));
         commands.put(
                 "soak",
                 () -> elsewhere(

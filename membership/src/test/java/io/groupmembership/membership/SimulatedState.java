@@ -34,6 +34,10 @@ public final class SimulatedState {
             return false;
         }
 
+        default boolean givingUpIgnoresToken() {
+            return false;
+        }
+
         default boolean bootKeepsEpoch() {
             return false;
         }
@@ -87,6 +91,11 @@ public final class SimulatedState {
             next.remove(member, why.reason(), Evidence.NONE);
             why.successor().ifPresent(next::add);
             return new Result.Left(member.incarnation(), next.number());
+        }
+
+        @Override
+        boolean isPresentToken(long token, Leading leading) {
+            return mutation.givingUpIgnoresToken() || super.isPresentToken(token, leading);
         }
 
         @Override

@@ -82,8 +82,15 @@ final class Checks {
         }
         simulation.world.tell(() ->
                 change.group().name() + " view " + change.view() + ": " + content + " (" + node.nodeId + " is first)");
+        simulation.leadChecks.installed(node, change.group());
         change.joined().forEach(member -> joined(change.group(), member));
         change.left().forEach(left -> left(left.member(), left.reason(), change));
+    }
+
+    /** A cluster that has lost entries may admit an instance again, or still have a member that was removed. */
+    void forgetLostEntries() {
+        instances.clear();
+        removed.clear();
     }
 
     private static String describe(ViewChange change) {
@@ -161,6 +168,9 @@ final class Checks {
             }
         }
         everybodyServed(judge);
+        if (!simulation.plan.ending().lasts()) {
+            simulation.leadChecks.complete(judge.state);
+        }
     }
 
     /** Completeness: whoever is gone is out, and whoever asks is in and believes it. */

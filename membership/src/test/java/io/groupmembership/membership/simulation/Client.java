@@ -4,6 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
@@ -63,8 +64,23 @@ class Client extends Actor {
         return alive && !left && hasLease() && heartbeat.isValid(clockNow());
     }
 
-    /** It has another incarnation than before. */
-    void adopted() {}
+    /** @param isNew whether it has another incarnation than before */
+    void joined(long view, boolean isNew) {}
+
+    /** @param intervalNanos 0 in a confirmation */
+    void heardOf(long view, long intervalNanos) {}
+
+    boolean asksWhenFenced() {
+        return true;
+    }
+
+    void dieWithApplication() {
+        die();
+    }
+
+    Optional<Member> memberIn(MembershipState state) {
+        return state.member(group, memberId).filter(member -> member.incarnation() == heartbeat.incarnation());
+    }
 
     /** Whether its application has a life of its own. */
     boolean isPod() {
@@ -97,7 +113,7 @@ class Client extends Actor {
         simulation.request(this, command, answer);
     }
 
-    private void join() {
+    void join() {
         int attempt = ++asking;
         MemberSpec spec = MemberSpec.of(
                 memberId, "h:" + (PORT + place), mode, "h:" + (PORT + place), Optional.of(instance), metadata());
@@ -121,8 +137,11 @@ class Client extends Actor {
         switch (result) {
             case Result.Joined in -> {
                 simulation.checks.answered(in.incarnation(), asked);
-                if (heartbeat.adopt(in.incarnation())) {
-                    adopted();
+                boolean isNew = heartbeat.adopt(in.incarnation());
+                if (heartbeat.holds(in.incarnation())) {
+                    joined(in.view(), isNew);
+                }
+                if (isNew) {
                     simulation.checks.adopted(this);
                     quietNanos = clockNow();
                 }
@@ -147,7 +166,7 @@ class Client extends Actor {
         }
     }
 
-    private void giveWay() {
+    void giveWay() {
         wants = false;
         heartbeat.end();
     }
@@ -162,7 +181,7 @@ class Client extends Actor {
     /** Now and then it looks whether it is still in; a member that is fenced for long asks by joining again. */
     private void look() {
         world.timer(this, world.now() + World.SECOND, this::look);
-        if (!wants || heartbeat.incarnation() == 0) {
+        if (!wants || heartbeat.incarnation() == 0 || !asksWhenFenced()) {
             return;
         }
         if (heartbeat.isValid(clockNow())) {
@@ -188,9 +207,12 @@ class Client extends Actor {
 
     // ---- heartbeats
 
-    void pinged(Node monitor, long incarnation, int epoch, long sequence, long repeatNanos) {
-        acknowledge(
-                monitor, incarnation, epoch, heartbeat.pinged(incarnation, epoch, sequence, repeatNanos, clockNow()));
+    void pinged(Node monitor, long incarnation, int epoch, long sequence, long repeatNanos, long view) {
+        long ack = heartbeat.pinged(incarnation, epoch, sequence, repeatNanos, clockNow());
+        acknowledge(monitor, incarnation, epoch, ack);
+        if (ack != MemberHeartbeat.NONE) {
+            heardOf(view, 5 * repeatNanos);
+        }
         simulation.checks.touched(this);
     }
 
@@ -221,8 +243,10 @@ class Client extends Actor {
         simulation.checks.touched(this);
     }
 
-    void confirmed(long incarnation, int epoch, long sequence, long ackSentNanos, long leaseNanos) {
-        heartbeat.confirmed(incarnation, epoch, sequence, ackSentNanos, leaseNanos, clockNow());
+    void confirmed(long incarnation, int epoch, long sequence, long ackSentNanos, long leaseNanos, long view) {
+        if (heartbeat.confirmed(incarnation, epoch, sequence, ackSentNanos, leaseNanos, clockNow())) {
+            heardOf(view, 0);
+        }
         simulation.checks.touched(this);
     }
 

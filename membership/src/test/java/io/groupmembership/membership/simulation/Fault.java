@@ -12,6 +12,7 @@ record Fault(Kind kind, long atMillis, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         MemberFaults ofMembers = new MemberFaults(simulation, random);
         NodeFaults ofNodes = new NodeFaults(simulation, random);
+        LeadFaults ofLeaders = new LeadFaults(simulation, random);
         switch (kind) {
             case NEW_MEMBER -> ofMembers.begin();
             case KILL_MEMBER -> ofMembers.kill();
@@ -45,6 +46,21 @@ record Fault(Kind kind, long atMillis, long seed) {
             case TRANSFER_LEADERSHIP -> ofNodes.transferLeadership();
             case CRASH_SUSPECTING -> ofNodes.crashWhoeverSuspects();
             case STOP_LEADER_OF_CUT -> ofNodes.stopLeaderWithCut();
+            case APPLICATIONS -> simulation.hasApplications = true;
+            case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
+            case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
+            case DRAIN -> ofLeaders.drain();
+            case FLAP_READINESS -> ofLeaders.flapReadiness();
+            case SELF_DRAIN -> ofLeaders.drainItself();
+            case CHANGE_METADATA -> ofLeaders.changeMetadata();
+            case REPEAT_JOIN -> ofLeaders.repeatJoin();
+            case SILENCE_STREAM -> ofLeaders.silenceStream();
+            case STOP_AGENT -> ofLeaders.stopAgent();
+            case PAUSE_APPLICATION -> ofLeaders.pauseApplication();
+            case RESTART_APPLICATION -> ofLeaders.restartApplication();
+            case ACKNOWLEDGE_UNASKED -> ofLeaders.acknowledgeUnasked();
+            case FORCED_RECOVERY -> new Disasters(simulation, random).forceRecovery();
+            case RESTORE -> new Disasters(simulation, random).restore();
         }
     }
 
@@ -81,8 +97,37 @@ record Fault(Kind kind, long atMillis, long seed) {
         RECONFIGURE,
         TRANSFER_LEADERSHIP,
         CRASH_SUSPECTING,
-        STOP_LEADER_OF_CUT
+        STOP_LEADER_OF_CUT,
+        APPLICATIONS,
+        OLD_NODES,
+        OLD_AGENTS,
+        DRAIN,
+        FLAP_READINESS,
+        SELF_DRAIN,
+        CHANGE_METADATA,
+        REPEAT_JOIN,
+        SILENCE_STREAM,
+        STOP_AGENT,
+        PAUSE_APPLICATION,
+        RESTART_APPLICATION,
+        ACKNOWLEDGE_UNASKED,
+        FORCED_RECOVERY,
+        RESTORE
     }
+
+    /** From what a plan for the lead draws in addition. */
+    static final List<Kind> OF_LEADERS = List.of(
+            Kind.DRAIN,
+            Kind.DRAIN,
+            Kind.FLAP_READINESS,
+            Kind.SELF_DRAIN,
+            Kind.CHANGE_METADATA,
+            Kind.REPEAT_JOIN,
+            Kind.SILENCE_STREAM,
+            Kind.STOP_AGENT,
+            Kind.PAUSE_APPLICATION,
+            Kind.RESTART_APPLICATION,
+            Kind.ACKNOWLEDGE_UNASKED);
 
     /** From what a plan draws; what stands here more than once is drawn more often. */
     static final List<Kind> DRAWN = List.of(

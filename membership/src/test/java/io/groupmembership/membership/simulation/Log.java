@@ -8,6 +8,7 @@ import io.groupmembership.membership.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class Log {
     private final List<Long> agreedNanos = new ArrayList<>();
     private final Map<Long, Consumer<Result>> waiting = new HashMap<>();
     private final Set<Integer> configured = new HashSet<>();
+    private final IdentityHashMap<Command, Request.IdempotencyKey> keys = new IdentityHashMap<>();
     private long sequence;
     int leader = -1;
 
@@ -43,13 +45,25 @@ final class Log {
         return configured;
     }
 
+    /** This command is sent with an idempotency key. */
+    void setKey(Command command, Request.IdempotencyKey key) {
+        keys.put(command, key);
+    }
+
+    /** The entries after these are lost. */
+    void truncate(int size) {
+        entries.subList(size, entries.size()).clear();
+        agreedNanos.subList(size, agreedNanos.size()).clear();
+        waiting.clear();
+    }
+
     /** @param answer is given the result when the entry is first applied, by whichever node */
     int append(String leaderId, long nowNanos, Command command, Consumer<Result> answer) {
         long number = ++sequence;
         entries.add(new Entry(
                 leaderId,
                 nowNanos / World.MILLI,
-                new Batch(1, number, number, List.of(new Request(Optional.empty(), command)))));
+                new Batch(1, number, number, List.of(new Request(Optional.ofNullable(keys.get(command)), command)))));
         agreedNanos.add(nowNanos);
         waiting.put(number, answer);
         return entries.size() - 1;

@@ -35,7 +35,8 @@ final class MemberFaults extends Faults {
     /** The kubelet sees its containers end, and its word comes to the nodes sooner or later. */
     void killWithEvidence() {
         anyMember(client -> {
-            kill(client);
+            world.tell(() -> client.name() + " dies with its application");
+            client.dieWithApplication();
             long incarnation = client.heartbeat.incarnation();
             for (int i = 0; i < 2; i++) {
                 Node node = anyNode();

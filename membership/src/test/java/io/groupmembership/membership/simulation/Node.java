@@ -9,6 +9,7 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.OldAgents;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.SimulatedState;
 import io.groupmembership.membership.ViewChange;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** One node of the cluster: the rules of production, and around them what stands for sockets, timers and Raft. */
@@ -32,6 +34,7 @@ final class Node extends Actor implements EventSink {
     MembershipState state;
     NodeHeartbeats heartbeats;
     NodeReturns returns = new NodeReturns();
+    final List<ViewStream> streams = new ArrayList<>();
     int appliedTo = -1;
 
     /** How long this node takes until it applies what it has got. */
@@ -40,6 +43,8 @@ final class Node extends Actor implements EventSink {
     /** Up to where it has the log itself, on its disk. */
     private int receivedTo = -1;
 
+    private OldAgents oldAgents = new OldAgents();
+    private long startedNanos;
     private long bootId;
     private long beats;
     private @Nullable Leading leading;
@@ -51,7 +56,7 @@ final class Node extends Actor implements EventSink {
         this.simulation = simulation;
         this.world = simulation.world;
         this.nodeId = "node-" + place;
-        this.state = SimulatedState.create(Simulation.CLUSTER, simulation.parts);
+        this.state = SimulatedState.create(simulation.cluster, simulation.parts);
         this.heartbeats = new NodeHeartbeats(simulation, this);
     }
 
@@ -68,6 +73,8 @@ final class Node extends Actor implements EventSink {
         alive = true;
         bootId = world.random.nextLong();
         beats = 0;
+        startedNanos = clockNow();
+        oldAgents = simulation.parts.oldAgents();
         leading = null;
         returns = new NodeReturns();
         heartbeats = new NodeHeartbeats(simulation, this);
@@ -79,6 +86,8 @@ final class Node extends Actor implements EventSink {
     /** The process ends. With its memory goes the state, but for what is on the disk. */
     void crash(boolean losesDisk) {
         die();
+        streams.forEach(ViewStream::nodeEnded);
+        streams.clear();
         if (simulation.log.leader == place) {
             simulation.log.leader = -1;
         }
@@ -90,10 +99,15 @@ final class Node extends Actor implements EventSink {
     }
 
     void restart() {
+        if (disk == null && simulation.restored.isPresent()) {
+            disk = SimulatedState.snapshot(simulation.restored.get());
+            diskTo = (int) simulation.restored.get().appliedIndex();
+            receivedTo = diskTo;
+        }
         byte[] saved = disk;
         state = saved == null
-                ? SimulatedState.create(Simulation.CLUSTER, simulation.parts)
-                : SimulatedState.restore(saved, Simulation.CLUSTER, simulation.parts);
+                ? SimulatedState.create(simulation.cluster, simulation.parts)
+                : SimulatedState.restore(saved, simulation.cluster, simulation.parts);
         appliedTo = diskTo;
         start();
         if (saved != null) {
@@ -107,6 +121,58 @@ final class Node extends Actor implements EventSink {
     }
 
     // ---- the log
+
+    int receivedTo() {
+        return receivedTo;
+    }
+
+    /** Whether a read's barrier would pass now. */
+    boolean isUpToDate() {
+        return canFetch() && appliedTo >= simulation.log.size() - 2 && servesClients();
+    }
+
+    private boolean servesClients() {
+        return state.recoveryEpoch() >= simulation.recoveryEpoch;
+    }
+
+    /** Whether it proposes a client's request, and does not answer with 503. */
+    boolean accepts(Command command) {
+        boolean tooEarly = command instanceof Command.Join
+                && simulation.parts.waitsForEarlierLeases()
+                && clockNow() - startedNanos < state.longestLeaseMillis() * World.MILLI
+                && state.mayHaveEarlierLeases();
+        return servesClients() && !tooEarly;
+    }
+
+    /** An old agent gives up the lead, without a token. It repeats a request that has to wait. */
+    void oldAgentGivesUp(GroupKey group, String memberId, long incarnation) {
+        state.member(group, memberId)
+                .filter(member -> member.incarnation() == incarnation && isUpToDate())
+                .ifPresent(member -> {
+                    switch (oldAgents.decide(group, member, clockNow())) {
+                        case OldAgents.Decision.Ignore _ -> {}
+                        case OldAgents.Decision.Wait(long nanos) ->
+                            world.timer(
+                                    this,
+                                    clock.trueTimeOf(clockNow() + nanos),
+                                    () -> oldAgentGivesUp(group, memberId, incarnation));
+                        case OldAgents.Decision.GiveUp(long token) ->
+                            simulation.raft.propose(
+                                    this,
+                                    new Command.Amend(
+                                            group,
+                                            memberId,
+                                            OptionalLong.of(incarnation),
+                                            List.of(new Command.Amendment.GivesUp(token))));
+                    }
+                });
+    }
+
+    private void flushStreams() {
+        if (!streams.isEmpty()) {
+            world.timer(this, world.now(), () -> streams.forEach(ViewStream::flush));
+        }
+    }
 
     private boolean canFetch() {
         int leader = simulation.log.leader;
@@ -144,7 +210,7 @@ final class Node extends Actor implements EventSink {
         Optional<Node> from = simulation.mostRecent().filter(node -> node.appliedTo > appliedTo);
         if (from.isPresent()) {
             state = SimulatedState.restore(
-                    SimulatedState.snapshot(from.get().state), Simulation.CLUSTER, simulation.parts);
+                    SimulatedState.snapshot(from.get().state), simulation.cluster, simulation.parts);
             appliedTo = from.get().appliedTo;
             receivedTo = Math.max(receivedTo, appliedTo);
             reconcile();
@@ -154,6 +220,8 @@ final class Node extends Actor implements EventSink {
     private void reconcile() {
         others();
         heartbeats.reconcile(members());
+        oldAgents.forgetAll();
+        flushStreams();
     }
 
     private List<MonitoredMember> members() {
@@ -194,10 +262,20 @@ final class Node extends Actor implements EventSink {
     @Override
     public void viewChanged(ViewChange change) {
         simulation.checks.installed(this, change);
+        oldAgents.viewChanged(state, change.group(), clockNow());
+        flushStreams();
+    }
+
+    @Override
+    public void recovered() {
+        reconcile();
     }
 
     @Override
     public void assigned(GroupKey group, Member member) {
+        if (member.assignmentEpoch() > 1) {
+            simulation.takeoverNanos = world.now();
+        }
         if (isMine(member)) {
             world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member));
             heartbeats.assigned(new MonitoredMember(group, member, state.policy(group), 0));

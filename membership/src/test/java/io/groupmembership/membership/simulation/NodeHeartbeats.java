@@ -69,10 +69,11 @@ final class NodeHeartbeats implements MonitorActions {
     public void ping(MemberWatch watch, long sequence) {
         int epoch = watch.epoch();
         long repeatNanos = watch.partNanos();
+        long view = node.state.viewNumber(watch.member().group());
         simulation.toMember(
                 node,
                 watch.member().member(),
-                member -> member.pinged(node, watch.incarnation(), epoch, sequence, repeatNanos));
+                member -> member.pinged(node, watch.incarnation(), epoch, sequence, repeatNanos, view));
     }
 
     void acked(long incarnation, int epoch, long ackSequence, long ackSentNanos) {
@@ -99,10 +100,11 @@ final class NodeHeartbeats implements MonitorActions {
     private void confirm(MemberWatch watch, long ackSentNanos, long leaseNanos) {
         int epoch = watch.epoch();
         long sequence = watch.nextSequence();
+        long view = node.state.viewNumber(watch.member().group());
         simulation.toMember(
                 node,
                 watch.member().member(),
-                member -> member.confirmed(watch.incarnation(), epoch, sequence, ackSentNanos, leaseNanos));
+                member -> member.confirmed(watch.incarnation(), epoch, sequence, ackSentNanos, leaseNanos, view));
     }
 
     // ---- what is said of members

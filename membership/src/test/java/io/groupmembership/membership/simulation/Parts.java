@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.OldAgents;
 import io.groupmembership.membership.SimulatedState;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
@@ -7,8 +8,11 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.NodeRoll;
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StreamLag;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -37,6 +41,38 @@ class Parts implements SimulatedState.Mutation {
 
     NodeRoll nodeRoll(ClusterTiming timing, NodeReturns returns, long nowNanos) {
         return new NodeRoll(timing, returns, nowNanos);
+    }
+
+    Candidacy candidacy(long incarnation, LongSupplier clock) {
+        return new Candidacy(incarnation, new Promises());
+    }
+
+    StreamLag streamLag(long nowNanos) {
+        return new StreamLag(nowNanos);
+    }
+
+    OldAgents oldAgents() {
+        return new OldAgents();
+    }
+
+    boolean leadsWithoutLease() {
+        return false;
+    }
+
+    boolean repeatedJoinSkipsViews() {
+        return false;
+    }
+
+    boolean oldRequestHasKey() {
+        return true;
+    }
+
+    boolean recoveryRenewsTokens() {
+        return true;
+    }
+
+    boolean waitsForEarlierLeases() {
+        return true;
     }
 
     /** Whether a machine's clock stands still while it is suspended. */

@@ -50,6 +50,61 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                 seed, someNodes(random), random.nextInt(2) == 0, somePolicy(random), someEnding(random), some(random));
     }
 
+    /** A few members with applications, and faults of the lead beside half of the usual ones. */
+    static Plan ofLead(long seed) {
+        SplittableRandom random = new SplittableRandom(~seed);
+        if (random.nextInt(10) == 0) {
+            return ofOldSurvivor(seed);
+        }
+        Plan usual = of(seed);
+        List<Fault> faults = leadFaults(random, Fault.OF_LEADERS);
+        if (random.nextInt(4) == 0) {
+            faults.add(new Fault(Fault.Kind.OLD_NODES, 0, 0));
+        }
+        if (random.nextInt(4) == 0) {
+            Fault.Kind disaster = random.nextBoolean() ? Fault.Kind.FORCED_RECOVERY : Fault.Kind.RESTORE;
+            faults.add(new Fault(disaster, random.nextLong(10_000, 30_000), random.nextLong()));
+        }
+        usual.faults.stream()
+                .filter(fault -> fault.kind() != Fault.Kind.NEW_MEMBER && random.nextBoolean())
+                .forEach(faults::add);
+        return usual.with(faults).with(random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending);
+    }
+
+    /** A forced recovery by a node of the previous release, which keeps members and their tokens. */
+    private static Plan ofOldSurvivor(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Fault> faults = leadFaults(random, Fault.OF_LEADERS);
+        faults.add(new Fault(Fault.Kind.OLD_NODES, 0, 0));
+        faults.add(new Fault(Fault.Kind.FORCED_RECOVERY, random.nextLong(10_000, 30_000), random.nextLong()));
+        return of(seed).with(faults).with(Ending.ALL_IS_WELL);
+    }
+
+    /** Agents of the previous release, with the faults that nodes can make up for. */
+    static Plan ofOldAgents(long seed) {
+        List<Fault> faults = leadFaults(
+                new SplittableRandom(seed),
+                List.of(
+                        Fault.Kind.DRAIN,
+                        Fault.Kind.SELF_DRAIN,
+                        Fault.Kind.FLAP_READINESS,
+                        Fault.Kind.PAUSE_APPLICATION));
+        faults.add(new Fault(Fault.Kind.OLD_AGENTS, 0, 0));
+        return new Plan(seed, 3, false, POLICIES.getFirst(), Ending.ALL_IS_WELL, List.copyOf(faults));
+    }
+
+    private static List<Fault> leadFaults(SplittableRandom random, List<Fault.Kind> kinds) {
+        List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.APPLICATIONS, 0, 0)));
+        for (int i = random.nextInt(2, 6); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.NEW_MEMBER, random.nextLong(2_000, 6_000), random.nextLong()));
+        }
+        for (int i = random.nextInt(4, 30); i > 0; i--) {
+            Fault.Kind kind = kinds.get(random.nextInt(kinds.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        return faults;
+    }
+
     private static int someNodes(SplittableRandom random) {
         int percent = random.nextInt(100);
         return percent < 75 ? 3 : percent < 88 ? 5 : percent < 92 ? 7 : 1;

@@ -42,6 +42,9 @@ final class Pod {
     private int reports;
     private int reported;
     private PodSeen seen;
+    /** The end of the grace period, while the pod is being deleted. */
+    private OptionalLong deletionSeconds = OptionalLong.empty();
+
     boolean operatorAway;
 
     /** @param labelled whether it is meant to be a member, and no copy of one that is */
@@ -73,11 +76,20 @@ final class Pod {
     void adopted(PodAgent of, long askedNanos) {
         if (of == agent) {
             lending.accepted(askedNanos);
+            if (rules.looks()) {
+                lending.bound(clockNow());
+            }
         }
     }
 
     /** @param goodbye whether it gets the time to say one */
     void agentEnds(boolean goodbye) {
+        if (deletionSeconds.isEmpty()) {
+            stopAgent(goodbye);
+        }
+    }
+
+    private void stopAgent(boolean goodbye) {
         PodAgent former = agent;
         if (former.ends) {
             return;
@@ -96,7 +108,7 @@ final class Pod {
     // ---- the application
 
     void applicationStarts() {
-        if (!runs) {
+        if (!runs && deletionSeconds.isEmpty()) {
             run++;
             runs = true;
             startedNanos = clockNow();
@@ -108,13 +120,61 @@ final class Pod {
 
     void applicationCrashes(long againAfterNanos) {
         if (runs) {
+            applicationEnds();
+            report();
+            world.after(againAfterNanos, this::applicationStarts);
+        }
+    }
+
+    private void applicationEnds() {
+        if (runs) {
             runs = false;
             endedSeconds = clockNow() / World.SECOND;
             incarnation = 0;
             world.tell(() -> "run " + run + " of " + name + " ends");
-            report();
-            world.after(againAfterNanos, this::applicationStarts);
         }
+    }
+
+    /**
+     * The pod is deleted, and later created again. The kubelet stops the agent when the application has ended, or when
+     * the grace period is over. It kills the application two seconds after that, and reports only then.
+     *
+     * @param hookNanos how long the application takes to end
+     */
+    void delete(int graceSeconds, long hookNanos) {
+        if (deletionSeconds.isPresent() || agent.ends) {
+            return;
+        }
+        world.tell(() -> name + " is deleted");
+        deletionSeconds = OptionalLong.of(clockNow() / World.SECOND + graceSeconds);
+        long graceNanos = graceSeconds * World.SECOND;
+        long agentNanos = Math.min(hookNanos, graceNanos);
+        world.after(Math.min(hookNanos, graceNanos + 2 * World.SECOND), this::applicationEnds);
+        world.after(agentNanos, () -> stopAgent(true));
+        world.after(agentNanos + 2 * World.SECOND + 1, () -> {
+            deletionSeconds = OptionalLong.empty();
+            report();
+            applicationStarts();
+        });
+    }
+
+    /** A process of kubectl exec asks the agent for the lease. */
+    void exec() {
+        if (runs && agent.runs() && !agent.left && agent.heartbeat.isValid(clockNow())) {
+            laterProcessAsks(clockNow());
+        }
+    }
+
+    private void laterProcessAsks(long started) {
+        if (lending.isLeftToNodes(started)) {
+            agent.join();
+        } else {
+            agent.anew();
+        }
+    }
+
+    long incarnation() {
+        return incarnation;
     }
 
     /** The application asks its agent for the lease, again and again. */
@@ -126,7 +186,7 @@ final class Pod {
         long now = clockNow();
         boolean valid = !agent.left && agent.heartbeat.isValid(now);
         if (valid && !lending.mayHave(startedNanos)) {
-            agent.anew();
+            laterProcessAsks(startedNanos);
             valid = false;
         }
         incarnation = valid ? agent.heartbeat.incarnation() : 0;
@@ -177,7 +237,18 @@ final class Pod {
 
     /** What the API server has last been told. */
     PodSeen seen() {
-        return seen;
+        return new PodSeen(
+                seen.uid(),
+                seen.group(),
+                seen.injected(),
+                seen.startsAsMember(),
+                deletionSeconds.stream()
+                        .map(end -> end - clockNow() / World.SECOND)
+                        .findAny(),
+                seen.restarts(),
+                seen.containers(),
+                seen.leadsWhenReady(),
+                seen.sinceSeconds());
     }
 
     /** The kubelet reports in order, and a moment late. */

@@ -5,6 +5,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.pod.PodJoin;
 import io.groupmembership.protocol.PodRun;
 import java.util.HashMap;
@@ -41,8 +42,10 @@ final class PodAgent extends Client {
     }
 
     @Override
-    void adopted() {
-        pod.adopted(this, askedNanos);
+    void joined(long view, boolean isNew) {
+        if (isNew) {
+            pod.adopted(this, askedNanos);
+        }
     }
 
     @Override
@@ -86,10 +89,12 @@ final class PodAgent extends Client {
                             }),
                             () -> simulation.world.message(node.place, place, this, () -> answered(sentFor, true)));
                 case Command.Leave leave -> {
-                    boolean speaks = found.map(member -> pod.rules.speaksForApplication(pod.seen(), member.spec()))
-                            .orElse(true);
-                    if (speaks) {
-                        simulation.raft.propose(node, leave, back);
+                    switch (found.map(member -> pod.rules.goodbye(pod.seen(), member.spec()))
+                            .orElse(PodGoodbye.ENDED)) {
+                        case ENDED -> simulation.raft.propose(node, leave, back);
+                        case UNCERTAIN ->
+                            simulation.raft.propose(node, new Command.Revoke(group, memberId, leave.incarnation()));
+                        case RUNS -> {}
                     }
                 }
                 default -> simulation.raft.propose(node, command, back);

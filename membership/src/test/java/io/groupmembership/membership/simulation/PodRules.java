@@ -17,8 +17,8 @@ class PodRules {
         return PodJoin.fate(pod, member);
     }
 
-    boolean speaksForApplication(PodSeen pod, MemberSpec member) {
-        return PodGoodbye.of(pod, member) == PodGoodbye.ENDED;
+    PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
+        return PodGoodbye.of(pod, member);
     }
 
     /** Whether the node that is asked to join looks at the pod. */
@@ -52,8 +52,29 @@ class PodRules {
     /** An agent that ends alone says goodbye for its application. */
     static final class SpeaksForAll extends PodRules {
         @Override
-        boolean speaksForApplication(PodSeen pod, MemberSpec member) {
-            return true;
+        PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
+            return PodGoodbye.ENDED;
+        }
+    }
+
+    /** The goodbye of a deleted pod counts even after its grace period. */
+    static final class TrustsDeletion extends PodRules {
+        @Override
+        PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
+            return pod.deleting() ? PodGoodbye.ENDED : super.goodbye(pod, member);
+        }
+    }
+
+    /** Every process that began after the join counts as a new run, also one of kubectl exec. */
+    static final class JoinsAnewForAnyProcess extends PodRules {
+        @Override
+        Lending lending() {
+            return new Lending() {
+                @Override
+                public boolean isLeftToNodes(long startedNanos) {
+                    return false;
+                }
+            };
         }
     }
 

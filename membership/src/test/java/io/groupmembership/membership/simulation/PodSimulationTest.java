@@ -50,7 +50,10 @@ class PodSimulationTest {
                 Pod pod = pods.get(random.nextInt(PODS));
                 long at = random.nextLong(10 * World.SECOND, FAULTS_NANOS);
                 long again = random.nextLong(World.MILLI, random.nextBoolean() ? World.SECOND : 8 * World.SECOND);
-                switch (random.nextInt(4)) {
+                int graceSeconds = random.nextInt(1, 6);
+                switch (random.nextInt(6)) {
+                    case 2 -> world.at(at, () -> pod.delete(graceSeconds, again));
+                    case 3 -> world.at(at, pod::exec);
                     case 0 -> world.at(at, () -> pod.agentEnds(random.nextBoolean()));
                     case 1 -> world.at(at, () -> pod.operatorAway = !pod.operatorAway);
                     default -> world.at(at, () -> pod.applicationCrashes(again));
@@ -63,9 +66,19 @@ class PodSimulationTest {
             });
             world.runUntil(FAULTS_NANOS + 60 * World.SECOND);
             check(simulation, pods);
+            checkExec(world, pods.getLast());
             return Optional.empty();
         } catch (Violation broken) {
             return Optional.of(broken.what());
+        }
+    }
+
+    private static void checkExec(World world, Pod pod) {
+        long before = pod.incarnation();
+        pod.exec();
+        world.runUntil(world.now() + 5 * World.SECOND);
+        if (!pod.believes(before)) {
+            throw new Violation("accuracy: kubectl exec has ended the membership of " + pod.name);
         }
     }
 
@@ -101,6 +114,8 @@ class PodSimulationTest {
                 new PodRules.LendsToAll(),
                 new PodRules.EndsAtOnce(),
                 new PodRules.SpeaksForAll(),
+                new PodRules.TrustsDeletion(),
+                new PodRules.JoinsAnewForAnyProcess(),
                 new PodRules.NeverLooks());
     }
 

@@ -17,6 +17,9 @@ final class Raft {
     private final Log log;
     private boolean electing;
     private long ableNanos;
+    private boolean stopped;
+    /** Counts the Raft groups: what was proposed to one never reaches the next. */
+    private int group;
 
     /** For how long a leader may lack a majority and keeps its office. */
     long patienceNanos;
@@ -33,6 +36,17 @@ final class Raft {
     void start() {
         elect();
         world.after(0, this::watchLeader);
+    }
+
+    /** The group has ended. Nothing is committed until the next one begins. */
+    void stop() {
+        stopped = true;
+        group++;
+    }
+
+    void resume() {
+        stopped = false;
+        group++;
     }
 
     // ---- leading
@@ -58,7 +72,10 @@ final class Raft {
 
     private boolean hasMajority(int place) {
         List<Node> nodes = simulation.nodes();
-        if (!log.configured().contains(place) || !nodes.get(place).runs() || simulation.isLame(nodes.get(place))) {
+        if (stopped
+                || !log.configured().contains(place)
+                || !nodes.get(place).runs()
+                || simulation.isLame(nodes.get(place))) {
             return false;
         }
         int reached = 0;
@@ -110,9 +127,14 @@ final class Raft {
     }
 
     private void propose(Node from, Command command, Consumer<Result> answer, long untilNanos) {
+        int proposedTo = group;
         Runnable again = () -> {
             if (world.now() < untilNanos) {
-                world.after(AGAIN_NANOS, () -> propose(from, command, answer, untilNanos));
+                world.after(AGAIN_NANOS, () -> {
+                    if (proposedTo == group) {
+                        propose(from, command, answer, untilNanos);
+                    }
+                });
             }
         };
         int leader = log.leader;
@@ -131,8 +153,9 @@ final class Raft {
     }
 
     private void commit(int leader, Command command, Consumer<Result> answer, Runnable otherwise) {
+        int proposedTo = group;
         world.after(world.between(commitNanos / 2, commitNanos * 2), () -> {
-            if (log.leader != leader || !hasMajority(leader)) {
+            if (proposedTo != group || log.leader != leader || !hasMajority(leader)) {
                 otherwise.run();
                 return;
             }

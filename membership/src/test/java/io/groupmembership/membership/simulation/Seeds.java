@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Runs many seeds of the rules of production on every core. */
 final class Seeds {
     private Seeds() {}
 
     /** What they came to; the violations in the order of their seeds. */
-    static Tally run(long from, long count, Duration most) throws InterruptedException {
+    static Tally run(long from, long count, Duration most, List<LongFunction<Plan>> kinds) throws InterruptedException {
         AtomicLong next = new AtomicLong(from);
         long begunNanos = System.nanoTime();
         List<Tally> tallies = new ArrayList<>();
@@ -23,7 +24,9 @@ final class Seeds {
                 for (long seed = next.getAndIncrement();
                         seed < from + count && System.nanoTime() - begunNanos < most.toNanos();
                         seed = next.getAndIncrement()) {
-                    tally.add(Simulation.run(seed, Parts.PRODUCTION));
+                    for (LongFunction<Plan> kind : kinds) {
+                        tally.add(Simulation.run(kind.apply(seed), Parts.PRODUCTION));
+                    }
                 }
             }));
         }
@@ -44,6 +47,7 @@ final class Seeds {
         private long events;
         private long removals;
         private long falseRemovals;
+        private long handovers;
 
         private void add(Simulation.Outcome outcome) {
             runs++;
@@ -51,6 +55,7 @@ final class Seeds {
             events += outcome.events();
             removals += outcome.removals();
             falseRemovals += outcome.falseRemovals();
+            handovers += outcome.handovers();
             if (outcome.violation().isPresent()) {
                 violations.add(outcome);
             }
@@ -62,6 +67,7 @@ final class Seeds {
             events += other.events;
             removals += other.removals;
             falseRemovals += other.falseRemovals;
+            handovers += other.handovers;
             violations.addAll(other.violations);
         }
 
@@ -83,6 +89,10 @@ final class Seeds {
 
         long removals() {
             return removals;
+        }
+
+        long handovers() {
+            return handovers;
         }
 
         long falseRemovals() {

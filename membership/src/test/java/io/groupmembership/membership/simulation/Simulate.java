@@ -1,7 +1,9 @@
 package io.groupmembership.membership.simulation;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.LongFunction;
 
 /**
  * Runs many seeds, on every core, and says what came of them: {@code --seeds N} from {@code --from S} on, for
@@ -9,7 +11,7 @@ import java.util.Locale;
  * and printed as Java, to be kept as a test.
  */
 public final class Simulate {
-    private static final String OPTIONS = "there are --seeds N, --from S, --minutes M and --seed S";
+    private static final String OPTIONS = "there are --seeds N, --from S, --minutes M, --seed S and --only KIND";
     private static final int MOST_SHRUNK = 3;
 
     private long seeds = 10_000;
@@ -17,6 +19,7 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
+    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead);
 
     private Simulate() {}
 
@@ -42,14 +45,20 @@ public final class Simulate {
                 case "--from" -> from = number(args, i, 0);
                 case "--minutes" -> minutes = number(args, i, 1);
                 case "--seed" -> story = number(args, i, 0);
+                case "--only" ->
+                    kinds = switch (i + 1 < args.length ? args[i + 1] : "") {
+                        case "membership" -> List.of(Plan::of);
+                        case "lead" -> List.of(Plan::ofLead);
+                        default -> throw new IllegalArgumentException("--only must be membership or lead");
+                    };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }
         }
         if (minutes > 0 && !seedsGiven) {
             seeds = Long.MAX_VALUE - from;
         }
-        if (story >= 0 && args.length > 2) {
-            throw new IllegalArgumentException("--seed goes with no other option");
+        if (story >= 0 && args.length > (kinds.size() == 1 ? 4 : 2)) {
+            throw new IllegalArgumentException("--seed goes with no other option than --only");
         }
     }
 
@@ -63,7 +72,15 @@ public final class Simulate {
     }
 
     private boolean tell() {
-        Simulation.Outcome outcome = Simulation.run(Plan.of(story), Parts.PRODUCTION, System.out::println);
+        boolean holds = true;
+        for (LongFunction<Plan> kind : kinds) {
+            holds &= tell(kind.apply(story));
+        }
+        return holds;
+    }
+
+    private static boolean tell(Plan plan) {
+        Simulation.Outcome outcome = Simulation.run(plan, Parts.PRODUCTION, System.out::println);
         System.out.println(outcome.violation().orElse("no violation"));
         shrink(outcome);
         return outcome.violation().isEmpty();
@@ -71,7 +88,8 @@ public final class Simulate {
 
     private boolean run() throws InterruptedException {
         long begunNanos = System.nanoTime();
-        Seeds.Tally all = Seeds.run(from, seeds, minutes > 0 ? Duration.ofMinutes(minutes) : Duration.ofDays(365));
+        Seeds.Tally all =
+                Seeds.run(from, seeds, minutes > 0 ? Duration.ofMinutes(minutes) : Duration.ofDays(365), kinds);
         for (Simulation.Outcome bad : all.violations()) {
             System.out.println("seed " + bad.plan().seed() + " at " + bad.virtualNanos() / World.MILLI + " ms: "
                     + bad.violation().orElseThrow());
@@ -80,12 +98,13 @@ public final class Simulate {
         System.out.printf(
                 Locale.ROOT,
                 "%,d schedules, %.1f days of virtual time, %,d events, %,d crashes found, %,d live members removed under"
-                        + " faults, in %.0f s: %d violations%n",
+                        + " faults, %,d handovers, in %.0f s: %d violations%n",
                 all.runs(),
                 all.virtualNanos() / 86_400e9,
                 all.events(),
                 all.removals(),
                 all.falseRemovals(),
+                all.handovers(),
                 (System.nanoTime() - begunNanos) / 1e9,
                 all.violations().size());
         return all.violations().isEmpty() && all.runs() > 0;

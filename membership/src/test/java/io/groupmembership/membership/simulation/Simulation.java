@@ -3,9 +3,11 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.protocol.lease.Candidacy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,12 +15,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster, its members, and a time of faults followed by a time without, as a plan says. */
 final class Simulation {
-    static final UUID CLUSTER = new UUID(1, 2);
 
     /** A node that is further behind gets a snapshot. */
     static final int KEPT_ENTRIES = 12;
@@ -41,6 +43,25 @@ final class Simulation {
     final Log log = new Log();
     final Raft raft;
     final Checks checks;
+    final LeadChecks leadChecks = new LeadChecks(this);
+
+    /** Which release the processes run. */
+    enum Releases {
+        CURRENT,
+        OLD_NODES,
+        OLD_AGENTS
+    }
+
+    Releases releases = Releases.CURRENT;
+    /** Whether new members have applications, and follow views. */
+    boolean hasApplications;
+
+    UUID cluster = new UUID(1, 2);
+    long recoveryEpoch;
+    /** When a member last got another monitor. */
+    long takeoverNanos;
+    /** The first state of a cluster that began from a backup. */
+    Optional<MembershipState> restored = Optional.empty();
 
     /** Are told who suspects. */
     final List<Consumer<Node>> whenSuspected = new ArrayList<>();
@@ -48,6 +69,7 @@ final class Simulation {
     private final int mostClients;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
+    private final List<LeadAgent> agents = new ArrayList<>();
     private boolean healed;
     private Optional<Node> lame = Optional.empty();
 
@@ -57,7 +79,13 @@ final class Simulation {
      * @param falseRemovals how many were removed as crashed that lived
      */
     record Outcome(
-            Plan plan, long virtualNanos, long events, int removals, int falseRemovals, Optional<String> violation) {}
+            Plan plan,
+            long virtualNanos,
+            long events,
+            int removals,
+            int falseRemovals,
+            int handovers,
+            Optional<String> violation) {}
 
     Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story) {
         this(plan, parts, story, ClusterTiming.FAST, MOST_CLIENTS);
@@ -103,6 +131,7 @@ final class Simulation {
                 simulation.world.events(),
                 simulation.checks.removals(),
                 simulation.checks.falseRemovals(),
+                simulation.leadChecks.handovers(),
                 violation);
     }
 
@@ -159,6 +188,7 @@ final class Simulation {
         }
         clients.forEach(client -> client.resume(world.now(), false));
         clients.forEach(checks::touched);
+        agents.forEach(agent -> agent.applications.forEach(application -> application.resume(world.now(), false)));
         whenSuspected.clear();
         end(plan.ending(), nodes.get(world.random.nextInt(nodes.size())));
     }
@@ -166,7 +196,11 @@ final class Simulation {
     /** What goes on to be wrong, and nobody may come to harm by. */
     private void end(Plan.Ending ending, Node node) {
         switch (ending) {
-            case ALL_IS_WELL -> {}
+            case ALL_IS_WELL -> {
+                if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {
+                    world.after(CALM_NANOS, () -> new LeadFaults(this, world.random.split()).timeHandover());
+                }
+            }
             case ONE_NODE_KEEPS_RESTARTING, ALL_NODES_KEEP_STALLING -> last(ending, node);
             case ONE_NODE_RESTARTS ->
                 world.after(CALM_NANOS, () -> {
@@ -240,6 +274,14 @@ final class Simulation {
         return clients;
     }
 
+    List<LeadAgent> agents() {
+        return agents;
+    }
+
+    Candidacy newCandidacy(long incarnation, LongSupplier clock) {
+        return releases == Releases.OLD_AGENTS ? new OldCandidacy(incarnation) : parts.candidacy(incarnation, clock);
+    }
+
     Optional<Node> mostRecent() {
         return nodes.stream().filter(node -> node.alive).max(Comparator.comparingInt(node -> node.appliedTo));
     }
@@ -264,8 +306,14 @@ final class Simulation {
         if (clients.size() >= mostClients) {
             return Optional.empty();
         }
-        Client client = new Client(
-                this, NODE_PLACES + clients.size(), number, group, memberId, clock(parts.memberClockStops()));
+        int place = NODE_PLACES + clients.size();
+        Clock clock = clock(parts.memberClockStops());
+        Client client = hasApplications
+                ? new LeadAgent(this, place, number, group, memberId, clock)
+                : new Client(this, place, number, group, memberId, clock);
+        if (client instanceof LeadAgent agent) {
+            agents.add(agent);
+        }
         clients.add(client);
         client.start();
         return Optional.of(client);
@@ -291,14 +339,14 @@ final class Simulation {
 
     void request(Client client, Command command, Consumer<Result> answer) {
         Node node = nodes.get(world.random.nextInt(nodes.size()));
-        world.message(
-                client.place,
-                node.place,
-                node,
-                () -> raft.propose(
+        world.message(client.place, node.place, node, () -> {
+            if (node.accepts(command)) {
+                raft.propose(
                         node,
                         command,
-                        result -> world.message(node.place, client.place, client, () -> answer.accept(result))));
+                        result -> world.message(node.place, client.place, client, () -> answer.accept(result)));
+            }
+        });
     }
 
     /** What goes to the leader may go to one that was deposed and does not know it. */

@@ -3,6 +3,7 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class SimulationTest {
     }
 
     private static void assertNothingBreaks(long from, long count) throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(from, count, LONG);
+        Seeds.Tally tally = Seeds.run(from, count, LONG, List.of(Plan::of));
 
         assertThat(tally.violations())
                 .as("./gm simulate --seed tells the story of one")

@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,10 @@ final class World {
 
     void cut(int from, int to, boolean isCut) {
         cut.set(from * places + to, isCut);
+    }
+
+    void dropMessagesTo(Predicate<Actor> receivers) {
+        events.removeIf(event -> event.packet() && receivers.test(event.owner()));
     }
 
     void healAll() {

@@ -1,0 +1,91 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.MembershipState;
+import io.groupmembership.membership.Restoration;
+import io.groupmembership.membership.SimulatedState;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+
+/** The cluster continues from a state that lacks what happened last: a forced recovery, or a restore. */
+final class Disasters extends Faults {
+    private static final long EPOCH = 1;
+    private static final long MAX_BEHIND_NANOS = 12 * World.SECOND;
+
+    Disasters(Simulation simulation, SplittableRandom random) {
+        super(simulation, random);
+    }
+
+    /** One node falls behind while the lead moves on, and then it is the only one left. */
+    void forceRecovery() {
+        Node survivor = anyNode();
+        long behindNanos = between(World.MILLI, MAX_BEHIND_NANOS);
+        simulation.nodes().stream()
+                .filter(other -> other != survivor)
+                .forEach(other -> cutBothFor(survivor, other, behindNanos));
+        moveLead(behindNanos);
+        world.after(behindNanos - 1, () -> {
+            world.tell(() -> "all nodes but " + survivor.name() + " are lost");
+            long proven = survivor.state.lastIncarnation();
+            endCluster(survivor.receivedTo() + 1, Optional.of(survivor));
+            survivor.restart();
+            world.after(survivor.state.longestLeaseMillis() * World.MILLI, () -> {
+                boolean renews = simulation.releases == Simulation.Releases.CURRENT;
+                if (!renews) {
+                    simulation.leadChecks.forgetOrders();
+                }
+                append(new Command.Recover(EPOCH, proven, renews && simulation.parts.recoveryRenewsTokens()));
+                begin();
+            });
+        });
+    }
+
+    /** The cluster is stopped some time after a backup, and a new one starts from that at once. */
+    void restore() {
+        Optional<MembershipState> found = simulation.mostRecent().map(node -> node.state);
+        if (found.isEmpty()) {
+            return;
+        }
+        MembershipState backup =
+                SimulatedState.restore(SimulatedState.snapshot(found.get()), simulation.cluster, simulation.parts);
+        long behindNanos = between(World.MILLI, MAX_BEHIND_NANOS);
+        moveLead(behindNanos);
+        world.after(behindNanos, () -> {
+            world.tell(() -> "the cluster is restored from a backup");
+            endCluster((int) backup.appliedIndex() + 1, Optional.empty());
+            simulation.cluster = new UUID(3, 4);
+            simulation.restored = Optional.of(Restoration.of(backup, simulation.cluster, EPOCH, 0));
+            begin();
+        });
+    }
+
+    private void moveLead(long nanos) {
+        LeadFaults faults = new LeadFaults(simulation, new SplittableRandom(between(0, Long.MAX_VALUE)));
+        if (chance(0.5)) {
+            faults.drain();
+        } else {
+            faults.cutOffLeader(nanos);
+        }
+    }
+
+    private void endCluster(int entries, Optional<Node> survivor) {
+        simulation.nodes().forEach(node -> node.crash(!survivor.equals(Optional.of(node))));
+        simulation.recoveryEpoch = EPOCH;
+        simulation.raft.stop();
+        simulation.log.truncate(entries);
+        simulation.checks.forgetLostEntries();
+        world.dropMessagesTo(Node.class::isInstance);
+    }
+
+    private void begin() {
+        append(new Command.PutPolicy(PAYMENTS, simulation.plan.policy()));
+        append(new Command.PutPolicy(ORDERS, Plan.POLICIES.getFirst()));
+        simulation.raft.resume();
+        simulation.nodes().stream().filter(node -> !node.alive).forEach(Node::restart);
+    }
+
+    private void append(Command command) {
+        simulation.log.append("disaster", world.now(), command, _ -> {});
+    }
+}

@@ -1,0 +1,102 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MembershipState;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** What holds for the lead, as applications see it. */
+final class LeadChecks {
+    private record Term(long token, LeadAgent agent) {}
+
+    private final Simulation simulation;
+    private final Map<GroupKey, Term> latest = new HashMap<>();
+    private final Map<GroupKey, Long> latestOrders = new HashMap<>();
+    private int handovers;
+
+    LeadChecks(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** How often an application learned that it leads with a new token. */
+    int handovers() {
+        return handovers;
+    }
+
+    /** The largest token that an application of the group has acted with. */
+    long latestToken(GroupKey group) {
+        Term term = latest.get(group);
+        return term == null ? 0 : term.token;
+    }
+
+    /** One leader, and growing tokens. Only an answer starts a belief, so this is the moment to check. */
+    void told(Application application) {
+        long token = application.leadsWith();
+        LeadAgent agent = application.agent;
+        if (token == 0) {
+            return;
+        }
+        for (LeadAgent other : simulation.agents()) {
+            for (Application rival : other.applications) {
+                boolean sameTerm = other == agent && rival.leadsWith() == token;
+                if (other.group.equals(agent.group) && rival.leadsWith() != 0 && !sameTerm) {
+                    throw new Violation("two leaders: " + application.name() + " leads with " + token + ", and "
+                            + rival.name() + " with " + rival.leadsWith());
+                }
+            }
+        }
+        Term before = latest.put(agent.group, new Term(token, agent));
+        if (before == null || token > before.token) {
+            handovers++;
+            simulation.world.tell(() -> application.name() + " leads with " + token);
+        } else if (token < before.token || agent != before.agent) {
+            throw new Violation("tokens: " + application.name() + " leads with " + token + ", after "
+                    + before.agent.name() + " with " + before.token);
+        }
+    }
+
+    /** The tokens in views grow too, for members without an agent. Called for the first node with each view. */
+    void installed(Node node, GroupKey group) {
+        node.state.leader(group).ifPresent(leader -> {
+            Long before = latestOrders.put(group, leader.leadOrder());
+            if (before != null && leader.leadOrder() < before) {
+                throw new Violation("tokens: " + leader.memberId() + " leads a view with " + leader.leadOrder()
+                        + ", after " + before);
+            }
+        });
+    }
+
+    /** The recovery of an old node keeps the tokens in its views. */
+    void forgetOrders() {
+        latestOrders.clear();
+    }
+
+    /** At the end, a group with a member that may lead has an application that knows that it leads. */
+    void complete(MembershipState state) {
+        for (LeadAgent agent : simulation.agents()) {
+            Optional<Member> member = agent.memberIn(state);
+            if (!agent.alive
+                    || !agent.wants
+                    || member.filter(one -> !one.isHeldBack()).isEmpty()) {
+                continue;
+            }
+            Optional<Member> leader = state.leader(agent.group);
+            // without a lease, the view is all that an application has
+            boolean known = leader.filter(one -> !one.hasLease()).isPresent() || someoneLeads(agent.group);
+            if (!known) {
+                throw new Violation(
+                        "no leader: " + agent.name() + " may lead, but no application leads; the view names "
+                                + leader.map(Member::memberId).orElse("nobody"));
+            }
+        }
+    }
+
+    boolean someoneLeads(GroupKey group) {
+        return simulation.agents().stream()
+                .filter(agent -> agent.group.equals(group))
+                .flatMap(agent -> agent.applications.stream())
+                .anyMatch(application -> application.leadsWith() != 0);
+    }
+}

@@ -1,0 +1,82 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.OldAgents;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Applications never see two leaders, their tokens grow, and one of them leads in time. */
+class LeadSimulationTest {
+    private static final int SEEDS = 1_000;
+
+    @Test
+    void nothingBreaksInAThousandSeeds() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofLead));
+
+        assertThat(tally.violations())
+                .as("./gm simulate --only lead --seed tells the story of one")
+                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
+                .isEmpty();
+        assertThat(tally.handovers()).isGreaterThan(3L * SEEDS);
+    }
+
+    @Test
+    void theSameSeedIsTheSameRun() {
+        for (long seed = 0; seed < 20; seed++) {
+            assertThat(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION))
+                    .isEqualTo(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION));
+        }
+    }
+
+    static List<LeadMutation> mutations() {
+        return LeadMutation.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    @Tag("slow")
+    void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
+        assertThat(violations(Plan::ofLead, SEEDS, mutation.parts())
+                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+                .isTrue();
+    }
+
+    @Test
+    void nodesMakeUpForOldAgentsWhoseStreamsWork() {
+        assertThat(violations(Plan::ofOldAgents, 200, Parts.PRODUCTION)).isEmpty();
+    }
+
+    @Test
+    void oldAgentsGiveTwoLeadersIfNodesDoNotWait() {
+        Parts trusting = new Parts() {
+            @Override
+            OldAgents oldAgents() {
+                return new OldAgents() {
+                    @Override
+                    public Decision decide(GroupKey group, Member member, long nowNanos) {
+                        return new Decision.GiveUp(member.leadOrder());
+                    }
+                };
+            }
+        };
+        assertThat(violations(Plan::ofOldAgents, 200, trusting).anyMatch(one -> one.startsWith("two leaders")))
+                .isTrue();
+    }
+
+    private static Stream<String> violations(LongFunction<Plan> plans, int seeds, Parts parts) {
+        return Plan.seeds(0, seeds)
+                .mapToObj(seed ->
+                        Simulation.run(plans.apply(seed), parts).violation().map(what -> what + ", seed " + seed))
+                .flatMap(Optional::stream);
+    }
+}
