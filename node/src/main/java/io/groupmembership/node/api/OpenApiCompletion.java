@@ -136,7 +136,11 @@ public final class OpenApiCompletion implements OASFilter {
                                         .description("An endless stream")
                                         .content(content("text/event-stream", "Event"))));
         api.getPaths().addPathItem("/v1/watch", OASFactory.createPathItem().GET(watchAll));
-        api.addTag(OASFactory.createTag().name("watch").description("Streams of changes, as server-sent events"));
+        api.addTag(OASFactory.createTag()
+                .name("watch")
+                .description(
+                        "Streams of changes, as server-sent events. A node that has lost contact with a majority ends"
+                                + " them, unless they have `consistency=stale`: resume at another node."));
         Operation view = api.getPaths().getPathItem(GROUP_PATH).getGET();
         view.addTag("watch")
                 .addParameter(query("watch", "`true` asks for a stream of server-sent events")

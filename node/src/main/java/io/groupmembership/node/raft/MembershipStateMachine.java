@@ -222,6 +222,7 @@ final class MembershipStateMachine extends BaseStateMachine {
         if (snapshotFailedAt > last.getIndex() - ENTRIES_AFTER_FAILURE) {
             return RaftLog.INVALID_LOG_INDEX;
         }
+        holder.snapshotBegins();
         snapshotFailedAt = last.getIndex();
         File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
         Path unfinished = file.toPath().resolveSibling(file.getName() + ".unfinished");

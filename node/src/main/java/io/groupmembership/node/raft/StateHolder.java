@@ -99,6 +99,10 @@ final class StateHolder {
         appliedUpTo(logIndex);
     }
 
+    void snapshotBegins() {
+        listeners.forEach(StateListener::snapshotBegins);
+    }
+
     /** Records that everything up to an index has been applied, including Ratis's own entries. */
     void appliedUpTo(long logIndex) {
         List<Waiter> done = new ArrayList<>();

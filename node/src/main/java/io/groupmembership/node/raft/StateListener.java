@@ -13,4 +13,7 @@ public interface StateListener extends EventSink {
 
     /** An entry was applied, after the events of all its commands. */
     default void applied(long logIndex) {}
+
+    /** This node begins to write a snapshot, and applies no entries until it has finished. */
+    default void snapshotBegins() {}
 }

@@ -171,6 +171,11 @@ class FanOut implements StateListener {
                 own.nettyEventLoop(), eventLoop -> new WatcherLoop(own, catchUps, stats, interest));
     }
 
+    /** Ends the streams that need a majority. */
+    void cutOff() {
+        loops.values().forEach(WatcherLoop::cutOff);
+    }
+
     @PreDestroy
     void stop() {
         stopped = true;

@@ -15,7 +15,6 @@ import io.groupmembership.node.raft.Replica;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -34,14 +33,22 @@ public class WatchRoutes {
 
     private final Replica replica;
     private final FanOut fanOut;
+    private final MajorityCheck majority;
     private final WatchStats stats;
     private final AccessGuard guard;
     private final int mostWatchers;
 
-    WatchRoutes(Replica replica, FanOut fanOut, WatchStats stats, AccessGuard guard, NodeSettings settings) {
+    WatchRoutes(
+            Replica replica,
+            FanOut fanOut,
+            MajorityCheck majority,
+            WatchStats stats,
+            AccessGuard guard,
+            NodeSettings settings) {
         this.guard = guard;
         this.replica = replica;
         this.fanOut = fanOut;
+        this.majority = majority;
         this.stats = stats;
         this.mostWatchers =
                 Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams());
@@ -78,17 +85,19 @@ public class WatchRoutes {
     private void watch(RoutingContext http, Watched watched) {
         long position = WatchRequest.position(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
         boolean stale = Reads.isStale(http);
+        if (!stale && majority.isCutOff()) {
+            // the barrier would fail too, but only after the request timeout
+            Watcher.closeConnectionAfterResponse(http);
+            throw MajorityCheck.refusal();
+        }
         if (!stats.enter(mostWatchers)) {
-            // close the connection, because an idle one would take the place of another client. The header only asks
-            // for it
-            http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-            http.addEndHandler(_ -> http.request().connection().close());
+            Watcher.closeConnectionAfterResponse(http);
             throw Problems.unavailable(
                     "this node already serves its limit of " + mostWatchers + " watchers: use another node");
         }
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
         WatcherLoop loop = fanOut.loopOf(context);
-        Watcher watcher = new Watcher(http, watched, loop, position);
+        Watcher watcher = new Watcher(http, watched, stale, loop, position);
         loop.add(watcher);
         http.response().closeHandler(closed -> watcher.close()).exceptionHandler(failure -> watcher.close());
         endWhenWithdrawn(http, watcher);

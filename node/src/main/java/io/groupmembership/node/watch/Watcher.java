@@ -3,6 +3,7 @@ package io.groupmembership.node.watch;
 import io.groupmembership.node.api.ProblemResponses;
 import io.groupmembership.node.api.Problems;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 
@@ -34,6 +35,7 @@ final class Watcher {
 
     private final RoutingContext http;
     private final Watched watched;
+    private final boolean stale;
     private final WatcherLoop loop;
     /** Its index in {@link WatcherList}. */
     int index;
@@ -43,10 +45,14 @@ final class Watcher {
     private long newest = WatchRequest.NOTHING;
     private boolean again;
 
-    /** @param position the last event that the client has, or {@link WatchRequest#NOTHING} */
-    Watcher(RoutingContext http, Watched watched, WatcherLoop loop, long position) {
+    /**
+     * @param stale whether the client asked for {@code consistency=stale}
+     * @param position the last event that the client has, or {@link WatchRequest#NOTHING}
+     */
+    Watcher(RoutingContext http, Watched watched, boolean stale, WatcherLoop loop, long position) {
         this.http = http;
         this.watched = watched;
+        this.stale = stale;
         this.loop = loop;
         this.position = position;
     }
@@ -216,6 +222,26 @@ final class Watcher {
                 ProblemResponses.send(http, Problems.shuttingDown());
             }
         }
+    }
+
+    /** Ends the stream because this node has lost its majority, unless the client accepts stale views. */
+    void cutOff() {
+        if (!stale && state != State.CLOSED) {
+            closeConnectionAfterResponse(http);
+            fail(MajorityCheck.refusal());
+        }
+    }
+
+    /**
+     * For a client that should use another node. If it kept the connection, a load balancer could not send it elsewhere,
+     * and the idle connection would take the place of another client.
+     */
+    static void closeConnectionAfterResponse(RoutingContext http) {
+        if (!http.response().headWritten()) {
+            http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        // the header only asks the client to close it
+        http.addEndHandler(_ -> http.request().connection().close());
     }
 
     private void fail(Throwable reason) {

@@ -113,6 +113,10 @@ final class WatcherLoop {
         context.runOnContext(ending -> forEach(Watcher::end));
     }
 
+    void cutOff() {
+        context.runOnContext(ending -> forEach(Watcher::cutOff));
+    }
+
     private void forEach(java.util.function.Consumer<Watcher> visitor) {
         List.copyOf(watchers.values()).forEach(list -> list.forEach(visitor));
     }

@@ -70,7 +70,9 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                         NodeRecord.hashKey("node-1", "http://127.0.0.1:7701", "test")))));
     }
 
+    /** Also applies an entry: this log has no ticks, so short outages in a row would look like one long outage. */
     public void setMood(Mood mood) {
+        submitTogether(List.of());
         this.mood = mood;
     }
 

@@ -136,6 +136,26 @@ class RaftNodeTest {
     }
 
     @Test
+    void listenersAreToldThatASnapshotBegins() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+            RaftNode node = cluster.node(cluster.leader());
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            node.addListener(new StateListener() {
+                @Override
+                public void snapshotBegins() {
+                    told.complete(true);
+                }
+            });
+
+            for (int i = 0; i < 250 && !told.isDone(); i++) {
+                await(node.submit(put("key", "value-" + i)));
+            }
+
+            assertThat(await(told)).isTrue();
+        }
+    }
+
+    @Test
     @Timeout(120)
     void aSnapshotWhoseDigestCantBeSavedIsTakenLaterAndNothingStops() throws Exception {
         // given nowhere to put the digest of any snapshot of a node

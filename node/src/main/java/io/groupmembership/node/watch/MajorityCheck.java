@@ -1,0 +1,108 @@
+package io.groupmembership.node.watch;
+
+import io.groupmembership.membership.MembershipState;
+import io.groupmembership.node.NodeSettings;
+import io.groupmembership.node.api.ProblemException;
+import io.groupmembership.node.api.Problems;
+import io.groupmembership.node.raft.Replica;
+import io.groupmembership.node.raft.StateListener;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/**
+ * Ends this node's streams, except stale ones, when it loses contact with a majority ({@link MajorityContact}). Their
+ * watchers could not tell its silence from a group that does not change.
+ */
+@ApplicationScoped
+class MajorityCheck implements StateListener {
+    private static final Logger LOG = Logger.getLogger(MajorityCheck.class);
+
+    private final Replica replica;
+    private final FanOut fanOut;
+    private final MajorityContact contact;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("gm-majority-check").factory());
+
+    /** The latest barrier. It ends within the request timeout, and the next one waits for that. */
+    private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+
+    MajorityCheck(Replica replica, FanOut fanOut, NodeSettings settings) {
+        this.replica = replica;
+        this.fanOut = fanOut;
+        this.contact = new MajorityContact(settings.electionTimeout());
+    }
+
+    void start(@Observes StartupEvent event) {
+        replica.addListener(this);
+        long millis = MajorityContact.CHECK_INTERVAL.toMillis();
+        // a fixed rate would make up for the checks that a paused process has missed
+        var _ = thread.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    boolean isCutOff() {
+        return contact.isLost();
+    }
+
+    /** The answer to a request for a stream while this node is cut off. */
+    static ProblemException refusal() {
+        return Problems.unavailable("this node has no contact with a majority of the nodes: use another node");
+    }
+
+    // ---- on the thread that applies entries
+
+    @Override
+    public void applied(long logIndex) {
+        contact.applied();
+    }
+
+    @Override
+    public void replaced(MembershipState state) {
+        contact.applied();
+    }
+
+    @Override
+    public void snapshotBegins() {
+        contact.snapshotBegins();
+    }
+
+    // ---- on its own thread
+
+    private void check() {
+        try {
+            switch (contact.check()) {
+                case NOTHING -> {}
+                case ASK_FOR_BARRIER -> askForBarrier();
+                case END_STREAMS -> endStreams();
+            }
+        } catch (RuntimeException e) {
+            // an exception would cancel all later checks
+            LOG.warn("can't check the contact with a majority", e);
+        }
+    }
+
+    private void askForBarrier() {
+        if (barrier.isDone()) {
+            barrier = replica.barrier().thenRun(contact::barrierPassed);
+        }
+    }
+
+    private void endStreams() {
+        LOG.warnf(
+                "no contact with a majority of the nodes for %d ms: ending all streams except those with"
+                        + " consistency=stale",
+                contact.limit().toMillis());
+        fanOut.cutOff();
+    }
+
+    @PreDestroy
+    void stop() {
+        thread.shutdownNow();
+    }
+}

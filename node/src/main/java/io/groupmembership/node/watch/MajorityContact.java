@@ -1,0 +1,78 @@
+package io.groupmembership.node.watch;
+
+import java.time.Duration;
+
+/**
+ * Decides whether this node is in contact with a majority of the nodes.
+ *
+ * <p>The rule. An applied entry proves contact, because a majority has committed it, and so does a read barrier. The
+ * leader's ticks are entries, so a healthy node needs nothing else. After half of the limit without proof, the node
+ * asks for a barrier: ticks also stop while the leader takes a snapshot. After the whole limit, contact is lost until
+ * the next proof. The leader that Raft reports proves nothing: a follower may hear it and still apply nothing.
+ *
+ * <p>Time is counted in checks, so a process that was paused has the rest of the limit to catch up. Thread-safe.
+ */
+final class MajorityContact {
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(3);
+
+    /** Enough for two rounds of an election, which take up to two timeouts each, and for the first entry. */
+    private static final int ELECTION_TIMEOUTS = 6;
+
+    /** How much of a snapshot's time does not count. It is limited, because the disk may hang. */
+    private static final Duration SNAPSHOT_ALLOWANCE = Duration.ofSeconds(10);
+
+    /** What to do after a check. */
+    enum Step {
+        NOTHING,
+        ASK_FOR_BARRIER,
+        END_STREAMS
+    }
+
+    private final Duration limit;
+    private final long limitChecks;
+    private long checksWithoutProof;
+    private long snapshotChecksLeft;
+
+    MajorityContact(Duration electionTimeout) {
+        Duration election = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
+        this.limit = election.compareTo(SHORTEST_LIMIT) > 0 ? election : SHORTEST_LIMIT;
+        this.limitChecks = limit.dividedBy(CHECK_INTERVAL);
+    }
+
+    Duration limit() {
+        return limit;
+    }
+
+    synchronized void applied() {
+        checksWithoutProof = 0;
+        snapshotChecksLeft = 0;
+    }
+
+    synchronized void barrierPassed() {
+        checksWithoutProof = 0;
+    }
+
+    /** Until its snapshot is written, this node applies nothing, and so passes no barrier either. */
+    synchronized void snapshotBegins() {
+        snapshotChecksLeft = SNAPSHOT_ALLOWANCE.dividedBy(CHECK_INTERVAL);
+    }
+
+    /** Call it once per {@link #CHECK_INTERVAL}. Returns {@link Step#END_STREAMS} once for each loss of contact. */
+    synchronized Step check() {
+        if (snapshotChecksLeft > 0) {
+            snapshotChecksLeft--;
+            return Step.NOTHING;
+        }
+        checksWithoutProof++;
+        if (checksWithoutProof == limitChecks + 1) {
+            return Step.END_STREAMS;
+        }
+        return checksWithoutProof > limitChecks / 2 ? Step.ASK_FOR_BARRIER : Step.NOTHING;
+    }
+
+    synchronized boolean isLost() {
+        return checksWithoutProof > limitChecks;
+    }
+}
