@@ -6,19 +6,23 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.client.GroupWatch;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.WatchStream;
+import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,6 +46,19 @@ class MinorityIT {
 
     private static ProcessCluster cluster;
 
+    /** A watch of the client library, which ends with the test class. */
+    private record Library(GroupWatch watch) implements Started.Part {
+        @Override
+        public void end() {
+            watch.close();
+        }
+
+        @Override
+        public String lastWords() {
+            return "GroupWatch is at view " + watch.view().map(View::view);
+        }
+    }
+
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(PacketFilter.isPossible(), "iptables is wanted, and root");
@@ -56,7 +73,7 @@ class MinorityIT {
     }
 
     @Test
-    void membersThatAMinorityAloneReachesAreFencedAndThenRemovedAndTheMinoritySaysNothing() throws Exception {
+    void membersThatAMinorityAloneReachesAreFencedAndThenRemovedAndWatchersLeaveTheMinority() throws Exception {
         // given
         Group group = new Group(cluster, "halves").withPolicy(POLICY);
         Fleet fleet = Fleet.join(group, MEMBERS);
@@ -67,6 +84,13 @@ class MinorityIT {
         NodeApi alone = cluster.api(minority);
         WatchStream watch = WatchStream.open(alone, group.path(), "");
         watch.awaitEvent("the view of today", event -> event.view() == before);
+        List<URI> minorityFirst = Stream.concat(Stream.of(minority), majority.stream())
+                .map(cluster::url)
+                .toList();
+        GroupWatch moving = GroupWatch.ofNodes(minorityFirst, group.namespace(), group.name());
+        Started.add(new Library(moving));
+        moving.awaitView(ProcessCluster.LIMIT);
+        GmRun.Running command = gmWatch(group, minorityFirst);
 
         // when
         List<PacketFilter> cut = cutOff(minority, majority, fleet.port(ITS));
@@ -85,9 +109,17 @@ class MinorityIT {
         assertThat(alone.post(group.members(), Group.joiner("late", "127.0.0.1:1", "tcp"))
                         .status())
                 .isEqualTo(503);
+        watch.awaitEnd();
         assertThat(watch.events()).allSatisfy(event -> assertThat(event.view()).isEqualTo(before));
         String reason = ours.awaitRemoval("m-1").get("reason").asText();
         assertThat(reason).isEqualTo("crashed");
+        long newest = after.get("view").asLong();
+        await("GroupWatch at another node")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> moving.view().orElseThrow().view() == newest);
+        await("gm watch at another node")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> command.outText().contains("\"view\":" + newest + ","));
 
         // when
         cut.forEach(PacketFilter::end);
@@ -95,6 +127,17 @@ class MinorityIT {
         // then
         assertThat(group.awaitView("all nodes agree", _ -> true).get("view")).isEqualTo(after.get("view"));
         assertThat(fleet.leasesAt(OURS)).isEqualTo(MEMBERS / 2);
+    }
+
+    /** Starts {@code gm watch}, and waits for its first view. */
+    private static GmRun.Running gmWatch(Group group, List<URI> nodes) throws IOException {
+        String servers = nodes.stream().map(URI::toString).collect(Collectors.joining(","));
+        GmRun.Running command =
+                GmRun.start(directory, Map.of(), "watch", group.name(), "-o", "json", "--server", servers);
+        await("the first view of gm watch")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> !command.outText().isEmpty());
+        return command;
     }
 
     /** Before a new view is agreed on, the old one is the truth; a node that can't know refuses. */
