@@ -26,6 +26,7 @@ class MajorityCheck implements StateListener {
 
     private final Replica replica;
     private final FanOut fanOut;
+    private final WatchStats stats;
     private final MajorityContact contact;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("gm-majority-check").factory());
@@ -33,9 +34,10 @@ class MajorityCheck implements StateListener {
     /** The latest barrier. It ends within the request timeout, and the next one waits for that. */
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
-    MajorityCheck(Replica replica, FanOut fanOut, NodeSettings settings) {
+    MajorityCheck(Replica replica, FanOut fanOut, WatchStats stats, NodeSettings settings) {
         this.replica = replica;
         this.fanOut = fanOut;
+        this.stats = stats;
         this.contact = new MajorityContact(settings.electionTimeout());
     }
 
@@ -94,6 +96,10 @@ class MajorityCheck implements StateListener {
     }
 
     private void endStreams() {
+        if (stats.watchers() == 0) {
+            // nothing to warn about: a node that has just started may well wait this long for the others
+            return;
+        }
         LOG.warnf(
                 "no contact with a majority of the nodes for %d ms: ending all streams except those with"
                         + " consistency=stale",
