@@ -15,9 +15,9 @@ final class Application extends Actor {
 
     /**
      * @param token 0 unless the member leads
-     * @param stopToken the token that the agent waits for; otherwise 0
+     * @param receipt what the agent waits for; otherwise 0
      */
-    record Answer(long token, long untilNanos, long stopToken) {}
+    record Answer(long token, long untilNanos, long receipt) {}
 
     final LeadAgent agent;
     final Kind kind;
@@ -98,11 +98,12 @@ final class Application extends Actor {
     }
 
     private void receive(Answer answer) {
-        if (answer.stopToken != 0 && kind == Kind.WATCHES_AND_ACKNOWLEDGES) {
+        if (answer.receipt != 0 && kind == Kind.WATCHES_AND_ACKNOWLEDGES) {
+            long stopping = token;
             // its callback takes some time, and it acts until that has returned
             world.timer(this, world.now() + world.between(0, world.chance(0.8) ? World.MILLI : World.SECOND), () -> {
-                token = token == answer.stopToken ? 0 : token;
-                acknowledge(answer.stopToken);
+                token = token == stopping ? 0 : token;
+                acknowledge(answer.receipt);
             });
         } else if (answer.token != 0) {
             token = answer.token;
@@ -114,12 +115,12 @@ final class Application extends Actor {
         }
     }
 
-    private void acknowledge(long stopped) {
+    private void acknowledge(long receipt) {
         String name = reader;
-        toAgent(() -> agent.acknowledged(name, stopped));
+        toAgent(() -> agent.acknowledged(name, receipt));
     }
 
-    /** It stops, and says so although nobody has asked it to. The agent may have sent another answer by then. */
+    /** It stops, and sends its token although nobody has asked for anything. It leads on with the next answer. */
     void acknowledgeUnasked() {
         if (kind != Kind.POLLS && leadsWith() != 0) {
             acknowledge(token);

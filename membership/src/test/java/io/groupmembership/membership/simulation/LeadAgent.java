@@ -215,12 +215,12 @@ final class LeadAgent extends Client {
 
     Application.Answer answer(String reader) {
         long now = clockNow();
-        long stopToken = candidacy.toAcknowledge(reader, now).orElse(0);
+        long receipt = candidacy.toAcknowledge(reader, now).orElse(0);
         if (!hasLease() && simulation.parts.leadsWithoutLease() && candidacy.leads()) {
             return new Application.Answer(candidacy.token(), now + World.SECOND, 0);
         }
         if (!believes() || !candidacy.leads()) {
-            return new Application.Answer(0, 0, stopToken);
+            return new Application.Answer(0, 0, receipt);
         }
         candidacy.promise(reader, leaseEndsNanos, now);
         return new Application.Answer(candidacy.token(), leaseEndsNanos, 0);
@@ -243,8 +243,8 @@ final class LeadAgent extends Client {
         disconnect(reader);
     }
 
-    void acknowledged(String reader, long token) {
-        candidacy.acknowledged(reader, token, clockNow());
+    void acknowledged(String reader, long receipt) {
+        candidacy.acknowledged(reader, receipt, clockNow());
         changed();
     }
 

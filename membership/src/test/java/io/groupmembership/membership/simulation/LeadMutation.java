@@ -14,11 +14,16 @@ import java.util.function.LongSupplier;
  * One rule about the lead, broken in one way.
  *
  * @param property the beginning of the violation that it must cause
+ * @param from the first seed to try: a rule that rarely matters is tested near a seed that is known to need it
  */
-record LeadMutation(String name, String property, Parts parts) {
+record LeadMutation(String name, String property, int from, Parts parts) {
     private static final String TWO_LEADERS = "two leaders";
     private static final String NO_LEADER = "no leader";
     private static final String TOKENS = "tokens";
+
+    LeadMutation(String name, String property, Parts parts) {
+        this(name, property, 0, parts);
+    }
 
     @Override
     public String toString() {
@@ -42,6 +47,7 @@ record LeadMutation(String name, String property, Parts parts) {
                 new LeadMutation(
                         "the command's end voids the promises of other readers", TWO_LEADERS, candidacy(VoidsAll::new)),
                 new LeadMutation("leading again with a retired token", TWO_LEADERS, candidacy(LeadsAgain::new)),
+                new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_600, candidacy(TakesToken::new)),
                 new LeadMutation("giving up ignores the token", TWO_LEADERS, new Parts() {
                     @Override
                     public boolean givingUpIgnoresToken() {
@@ -142,6 +148,18 @@ record LeadMutation(String name, String property, Parts parts) {
 
         @Override
         public void stepDown() {}
+    }
+
+    private static final class TakesToken extends Candidacy {
+        TakesToken(long incarnation, LongSupplier unused) {
+            super(incarnation, new Promises());
+        }
+
+        @Override
+        public boolean acknowledged(String reader, long receipt, long nowNanos) {
+            long taken = receipt == token() ? toAcknowledge(reader, nowNanos).orElse(receipt) : receipt;
+            return super.acknowledged(reader, taken, nowNanos);
+        }
     }
 
     private static final class IgnoresEpochs extends Candidacy {

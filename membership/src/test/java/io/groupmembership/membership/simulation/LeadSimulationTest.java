@@ -46,7 +46,7 @@ class LeadSimulationTest {
     @MethodSource("mutations")
     @Tag("slow")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(violations(Plan::ofLead, SEEDS, mutation.parts())
+        assertThat(violations(seed -> Plan.ofLead(mutation.from() + seed), SEEDS, mutation.parts())
                         .anyMatch(violation -> violation.startsWith(mutation.property())))
                 .isTrue();
     }
@@ -76,7 +76,7 @@ class LeadSimulationTest {
     private static Stream<String> violations(LongFunction<Plan> plans, int seeds, Parts parts) {
         return Plan.seeds(0, seeds)
                 .mapToObj(seed ->
-                        Simulation.run(plans.apply(seed), parts).violation().map(what -> what + ", seed " + seed))
+                        Simulation.run(plans.apply(seed), parts).violation().map(what -> what + ", run " + seed))
                 .flatMap(Optional::stream);
     }
 }

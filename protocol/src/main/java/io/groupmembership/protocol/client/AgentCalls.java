@@ -63,9 +63,9 @@ final class AgentCalls {
         }
     }
 
-    /** Tells the agent that nothing acts with this token any more. */
-    void acknowledge(long token) throws IOException {
-        send("POST", reader + "&stopped=" + token, LIMIT_MILLIS);
+    /** Tells the agent that this reader has stopped leading. */
+    void acknowledge(String receipt) throws IOException {
+        send("POST", reader + "&acknowledge=" + receipt, LIMIT_MILLIS);
     }
 
     /** Gives back this reader's promise, and ends its stream. */

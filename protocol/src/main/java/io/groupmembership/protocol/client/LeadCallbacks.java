@@ -24,13 +24,13 @@ final class LeadCallbacks {
 
     /** The token of the last call of {@code gained}, until {@code lost} is called; otherwise 0. */
     private volatile long announced;
-    /** The token that the agent waits for; otherwise 0. */
-    private volatile long stopToken;
+    /** What the agent waits for; otherwise empty. */
+    private volatile String receipt = "";
 
     private volatile boolean closed;
-    private long acknowledged;
-    /** The last token for which {@code lost} threw an exception, so that the application may still use it. */
-    private long failed;
+    private String acknowledged = "";
+    /** Whether the last call of {@code lost} threw an exception, so that the application may still act. */
+    private boolean failed;
 
     /** @param leading the token with which the agent lets this process lead now; 0 if there is none */
     LeadCallbacks(Lease.Listener listener, AgentCalls agent, LongSupplier leading) {
@@ -49,8 +49,8 @@ final class LeadCallbacks {
     }
 
     /** Call this after {@code leading} has changed. */
-    void changed(long newStopToken) {
-        stopToken = newStopToken;
+    void changed(String newReceipt) {
+        receipt = newReceipt;
         news.release();
     }
 
@@ -74,7 +74,7 @@ final class LeadCallbacks {
             }
         }
         try {
-            if (failed == 0) {
+            if (!failed) {
                 agent.close();
             }
         } catch (IOException e) {
@@ -84,17 +84,17 @@ final class LeadCallbacks {
 
     /** Returns whether there was something to do. */
     private boolean step() {
-        // in this order: once the agent waits for a token, it never lets this process lead with it again
-        long stop = stopToken;
+        // in this order: once the agent waits for a receipt, it never lets this process lead with that token again
+        String wanted = receipt;
         long token = leading.getAsLong();
         long before = announced;
         if (before != 0 && before != token) {
             announced = 0;
-            failed = call(() -> listener.lost(before)) ? 0 : before;
+            failed = !call(() -> listener.lost(before));
             return true;
         }
-        if (stop != 0 && stop != acknowledged && stop != failed) {
-            acknowledge(stop);
+        if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed) {
+            acknowledge(wanted);
             return true;
         }
         if (before == 0 && token != 0) {
@@ -105,10 +105,10 @@ final class LeadCallbacks {
         return false;
     }
 
-    private void acknowledge(long token) {
-        acknowledged = token;
+    private void acknowledge(String wanted) {
+        acknowledged = wanted;
         try {
-            agent.acknowledge(token);
+            agent.acknowledge(wanted);
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "the promise was not given back, and runs out", e);
         }

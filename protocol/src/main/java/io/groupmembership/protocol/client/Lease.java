@@ -180,7 +180,7 @@ public final class Lease implements AutoCloseable {
         synchronized (this) {
             term = closed ? NONE : next;
         }
-        callbacks.ifPresent(one -> one.changed(SelfAnswer.stopToken(json)));
+        callbacks.ifPresent(one -> one.changed(SelfAnswer.receipt(json)));
         return !closed;
     }
 

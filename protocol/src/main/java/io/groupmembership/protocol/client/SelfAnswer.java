@@ -31,9 +31,9 @@ record SelfAnswer(String state, long incarnation, long leaseEndsNanos, String cl
                 field(json, "leader", "(true)").isPresent()));
     }
 
-    /** The token that an event asks its reader to acknowledge; 0 if there is none. */
-    static long stopToken(String json) {
-        return field(json, "stopToken", "(\\d{1,18})").map(Long::parseLong).orElse(0L);
+    /** What an event asks its reader to send once it has stopped leading; empty if it asks for nothing. */
+    static String receipt(String json) {
+        return field(json, "acknowledge", "\"([0-9a-f]{1,16})\"").orElse("");
     }
 
     private static Optional<String> field(String json, String name, String value) {

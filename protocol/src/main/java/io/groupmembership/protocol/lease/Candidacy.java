@@ -12,7 +12,7 @@ import java.util.Set;
  *   <li>The member leads while the newest view names it, and its lease is valid. Each answer that says so is one of its
  *       {@link Promises}.
  *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
- *       request or acknowledgement that names the token does no harm.
+ *       request that names the token does no harm.
  *   <li>It gives up a retired token, or says goodbye, only when no promise is left.
  *   <li>A member without a token that is not held back asks for a new one.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
@@ -113,22 +113,25 @@ public class Candidacy {
         promises.make(reader, token, untilNanos, nowNanos);
     }
 
-    /** The retired token that this reader should acknowledge. */
+    /**
+     * The receipt that a reader sends once it has stopped; empty unless it has a promise for a retired token.
+     *
+     * <p>The token itself would not do. A reader could send it unasked, lead on with the next answer, and have its
+     * acknowledgement arrive after that.
+     */
     public OptionalLong toAcknowledge(String reader, long nowNanos) {
-        OptionalLong promised = promises.tokenOf(reader, nowNanos);
-        return promised.orElse(Long.MAX_VALUE) <= retired ? promised : OptionalLong.empty();
+        return promises.to(reader, nowNanos)
+                .filter(promise -> promise.token() <= retired)
+                .map(promise -> OptionalLong.of(promise.endNanos()))
+                .orElse(OptionalLong.empty());
     }
 
-    /**
-     * A reader has stopped acting with a token.
-     *
-     * @return false if the member may still lead with it: an answer that says so may be on its way to the reader
-     */
-    public boolean acknowledged(String reader, long stoppedToken, long nowNanos) {
-        if (toAcknowledge(reader, nowNanos).equals(OptionalLong.of(stoppedToken))) {
+    /** Returns whether the reader is without a promise now. */
+    public boolean acknowledged(String reader, long receipt, long nowNanos) {
+        if (toAcknowledge(reader, nowNanos).equals(OptionalLong.of(receipt))) {
             promises.giveBack(reader);
         }
-        return stoppedToken <= retired || stoppedToken != token;
+        return promises.to(reader, nowNanos).isEmpty();
     }
 
     /** A reader has stopped, and reads no more answers. */

@@ -1,5 +1,6 @@
 package io.groupmembership.protocol.lease;
 
+import java.util.Optional;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -24,7 +25,8 @@ public class Promises {
     /** How far the least precise boot clock may be ahead of a reader's. */
     private static final long CLOCK_STEP_NANOS = 10_000_000;
 
-    private record Promise(long token, long endNanos) {}
+    /** @param endNanos also tells it from the earlier promises to its reader */
+    public record Promise(long token, long endNanos) {}
 
     /** The latest promise to each reader. It ends last, because a lease never gets shorter. */
     private final Map<String, Promise> promises = new HashMap<>();
@@ -36,11 +38,10 @@ public class Promises {
         promises.put(hasRoom ? reader : UNNAMED, new Promise(token, untilNanos + CLOCK_STEP_NANOS));
     }
 
-    /** The token that this reader may still rely on. */
-    public OptionalLong tokenOf(String reader, long nowNanos) {
+    /** The latest promise that this reader may still rely on. */
+    public Optional<Promise> to(String reader, long nowNanos) {
         dropExpired(nowNanos);
-        Promise promise = promises.get(reader);
-        return promise == null ? OptionalLong.empty() : OptionalLong.of(promise.token);
+        return Optional.ofNullable(promises.get(reader));
     }
 
     /** The reader has stopped, and ignores all answers that it has been sent so far. */

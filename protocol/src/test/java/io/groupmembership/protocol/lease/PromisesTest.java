@@ -14,10 +14,10 @@ class PromisesTest {
     void aPromiseOutlastsItsTimeByTheErrorOfAClock() {
         promises.make("a", 17, 5 * SECOND, 0);
 
-        assertThat(promises.tokenOf("a", 5 * SECOND)).hasValue(17);
+        assertThat(promises.to("a", 5 * SECOND)).isPresent();
         assertThat(promises.leftNanos(5 * SECOND)).isEqualTo(10_000_000);
         assertThat(promises.leftNanos(6 * SECOND)).isZero();
-        assertThat(promises.tokenOf("a", 6 * SECOND)).isEmpty();
+        assertThat(promises.to("a", 6 * SECOND)).isEmpty();
     }
 
     @Test
@@ -50,6 +50,6 @@ class PromisesTest {
             promises.giveBack("r" + i);
         }
 
-        assertThat(promises.tokenOf(Promises.UNNAMED, 0)).hasValue(17);
+        assertThat(promises.to(Promises.UNNAMED, 0)).isPresent();
     }
 }

@@ -55,19 +55,19 @@ final class SelfApi {
     }
 
     static boolean isAcknowledgement(String text) {
-        return new SelfQuery(text).has("stopped");
+        return new SelfQuery(text).has("acknowledge");
     }
 
     void acknowledge(String text, HttpAnswer answer) throws IOException {
         SelfQuery query = new SelfQuery(text);
         try {
-            if (board.readers().acknowledge(query.requiredReader(), query.stopped())) {
+            if (board.readers().acknowledge(query.requiredReader(), query.receipt())) {
                 answer.send(200, "application/json", "{}");
             } else {
                 answer.refuse(
                         409,
                         "still-leading",
-                        "the member may still lead with this token: acknowledge only the stopToken of an event");
+                        "the reader still has a promise: acknowledge must be the value in its latest event");
             }
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
@@ -153,10 +153,10 @@ final class SelfApi {
             long token,
             boolean leads,
             @Nullable Long endsNanos,
-            OptionalLong stopToken) {
+            OptionalLong receipt) {
         static News of(Readers.Answer told) {
             Self self = told.self();
-            return new News(self.state(), self.token(), self.leads(), self.leaseEndsNanos(), told.stopToken());
+            return new News(self.state(), self.token(), self.leads(), self.leaseEndsNanos(), told.receipt());
         }
     }
 
@@ -204,8 +204,8 @@ final class SelfApi {
             json.writeStringField("clock", BootClock.system().source().word());
             json.writeStringField("instance", self.instance().toString());
             if (isEvent) {
-                OptionalLong stop = told.stopToken();
-                writeNumber(json, "stopToken", stop.isPresent() ? stop.getAsLong() : null);
+                OptionalLong receipt = told.receipt();
+                json.writeStringField("acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
         });
     }

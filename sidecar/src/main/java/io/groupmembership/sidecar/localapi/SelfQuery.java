@@ -54,9 +54,9 @@ final class SelfQuery {
         return reader();
     }
 
-    long stopped() throws Invalid {
-        return Long.parseLong(
-                get("stopped", "[1-9][0-9]{0,17}", "the stopToken of an event").orElseThrow());
+    long receipt() throws Invalid {
+        return Long.parseUnsignedLong(
+                get("acknowledge", "[0-9a-f]{1,16}", "the value of that field in an event").orElseThrow(), 16);
     }
 
     /** "member" or "leader". */

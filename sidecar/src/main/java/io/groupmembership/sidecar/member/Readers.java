@@ -18,9 +18,9 @@ public final class Readers {
     /**
      * What a reader is told.
      *
-     * @param stopToken the token that a named reader should acknowledge once it has stopped using it
+     * @param receipt what a named reader should send once it has stopped leading
      */
-    public record Answer(Self self, OptionalLong stopToken) {}
+    public record Answer(Self self, OptionalLong receipt) {}
 
     /** What to do if a process asks that began after the join. Both must return at once. */
     public record LaterProcess(Runnable joinAnew, LongConsumer askNodes) {}
@@ -61,10 +61,10 @@ public final class Readers {
         return reader;
     }
 
-    /** Returns false if the member may still lead with this token. */
-    public boolean acknowledge(String name, long token) {
+    /** Returns false if the reader still has a promise. */
+    public boolean acknowledge(String name, long receipt) {
         synchronized (board) {
-            boolean accepted = board.candidacy().acknowledged(name, token, board.nanos());
+            boolean accepted = board.candidacy().acknowledged(name, receipt, board.nanos());
             board.publish();
             return accepted;
         }

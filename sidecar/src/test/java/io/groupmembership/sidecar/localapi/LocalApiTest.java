@@ -140,19 +140,21 @@ class LocalApiTest {
             assertThat(call.header("Content-Type")).contains("text/event-stream");
             assertThat(readUntil(call, "\n\n")).startsWith("event: self\ndata: {\"state\":\"joining\"");
             confirm(Duration.ofSeconds(12));
-            assertThat(readUntil(call, "\n\n")).contains("\"leader\":true", "\"stopToken\":null");
-            assertThat(post("?reader=app-1&stopped=17", List.of(), 409)).contains("may still lead");
+            assertThat(readUntil(call, "\n\n")).contains("\"leader\":true", "\"acknowledge\":null");
+            assertThat(post("?reader=app-1&acknowledge=17", List.of(), 409)).contains("still has a promise");
             confirm(Duration.ofSeconds(13));
             assertThat(readUntil(call, "\n\n")).contains("\"leaseRemainingMillis\":13000");
 
             StatusBoardAccess.drained(board, 17);
-            assertThat(readUntil(call, "\n\n")).contains("\"leader\":false", "\"stopToken\":17");
-            post("?reader=app-2&stopped=17", List.of(), 200);
-            post("?reader=app-1&stopped=16", List.of(), 200);
-            post("?reader=app-1&stopped=17", List.of("Origin: http://example.org"), 403);
+            String event = readUntil(call, "\n\n");
+            assertThat(event).contains("\"leader\":false");
+            String receipt = event.replaceAll("(?s).*\"acknowledge\":\"(\\w+)\".*", "$1");
+            post("?reader=app-2&acknowledge=" + receipt, List.of(), 200);
+            post("?reader=app-1&acknowledge=17", List.of(), 409);
+            post("?reader=app-1&acknowledge=" + receipt, List.of("Origin: http://example.org"), 403);
             assertThat(StatusBoardAccess.next(board)).isInstanceOf(Step.Wait.class);
 
-            post("?reader=app-1&stopped=17", List.of(), 200);
+            post("?reader=app-1&acknowledge=" + receipt, List.of(), 200);
             assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(17));
         }
     }
@@ -195,8 +197,8 @@ class LocalApiTest {
         "GET,wait=member&watch=true,wait can't be combined",
         "GET,watch=yes,watch must be true or false",
         "GET,watch=true&reader=a%20b,reader must be",
-        "POST,stopped=17,reader is required",
-        "POST,reader=a&stopped=x,stopped must be",
+        "POST,acknowledge=17,reader is required",
+        "POST,reader=a&acknowledge=x,acknowledge must be",
         "DELETE,x=1,reader is required"
     })
     void aBadParameterOfSelfIsNamed(String method, String query, String message) throws IOException {

@@ -79,6 +79,10 @@ class LeadTest {
         return reader;
     }
 
+    private void acknowledge(Readers.Reader reader) {
+        board.readers().acknowledge("app", reader.answer().orElseThrow().receipt().orElseThrow());
+    }
+
     private void drained(long view, boolean drained) {
         node.event("view", view, """
                 {"view":%d,"leader":"a","joined":[],"left":[],"amended":[{"memberId":"a","incarnation":17,"drained":%s,\
@@ -114,7 +118,7 @@ class LeadTest {
     @Test
     void aRepeatedJoinLosesNeitherAViewNorTheHandover() {
         lead(LONG);
-        promised("app");
+        Readers.Reader reader = promised("app");
         drained(4, true);
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9, FakeMonitor.key(2))));
         membership.askForKey();
@@ -122,7 +126,7 @@ class LeadTest {
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
         assertThat(amendments()).isEmpty();
 
-        board.readers().acknowledge("app", 17);
+        acknowledge(reader);
 
         await().until(() -> amendments().contains(GIVE_UP));
     }
@@ -195,9 +199,9 @@ class LeadTest {
         lead(LONG);
         Readers.Reader reader = promised("app");
         stop.request(Duration.ofSeconds(5));
-        await().until(() -> reader.answer().orElseThrow().stopToken().equals(OptionalLong.of(17)));
+        await().until(() -> reader.answer().orElseThrow().receipt().isPresent());
 
-        board.readers().acknowledge("app", 17);
+        acknowledge(reader);
 
         assertThat(goodbyes()).containsExactly("?incarnation=17");
     }
