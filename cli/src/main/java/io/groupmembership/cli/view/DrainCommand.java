@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
                 "Stop sending work to a member: it stays in its group, but can't lead it, and leaves its Service.",
         footer = {
             "",
-            "If the member leads, it keeps the lead until its agent has told the application, or until",
-            "its lease ends: within 15 seconds by default.",
+            "If the member leads, it keeps the lead until its application has confirmed that it has",
+            "stopped, or until its lease ends: within 15 seconds by default.",
             "",
             "Example: gm drain payments payments-2",
             "         gm drain payments payments-2 --undo"

@@ -151,6 +151,48 @@ class MemberRunsIT {
         assertThat(removal(pod).path("reason").asText()).isIn("evicted", "crashed");
     }
 
+    @Test
+    @Order(6)
+    void aProcessOfKubectlExecDoesNotEndTheMembership() {
+        String pod = shops().getLast();
+        long before = incarnation(pod).orElseThrow();
+        assertThat(askSidecar(pod, "wait=member")).contains("\"incarnation\":" + before);
+
+        // as an older Lease does: it sends the start of its own process
+        String answer = askSidecar(pod, "started=$(tr -d . </proc/uptime | cut -d ' ' -f 1)0000000");
+
+        assertThat(answer).contains("\"state\":\"joining\"");
+        Awaitility.await("it keeps its incarnation")
+                .during(Duration.ofSeconds(2))
+                .until(() -> askSidecar(pod, "wait=member&timeout=0").contains("\"incarnation\":" + before));
+    }
+
+    @Test
+    @Order(7)
+    void aPodWhoseHookUsesUpTheGracePeriodStaysUntilItsApplicationHasEnded() {
+        namespace.apply(Manifests.deployment("hooked", "hooked", 1)
+                .replace("terminationGracePeriodSeconds: 10", "terminationGracePeriodSeconds: 3")
+                .replace("trap 'exit 0' TERM", "trap '' TERM")
+                .replace("ports: [{containerPort: 8080}]", "lifecycle: {preStop: {exec: {command: [sleep, '30']}}}"));
+        namespace.awaitMembers("hooked", 1);
+        String pod = leaderOf("hooked");
+        assertThat(askSidecar(pod, "wait=leader")).contains("\"leader\":true");
+
+        namespace.kubectl("delete", "deployment", "hooked", "--wait=false");
+
+        namespace.awaitMembers("hooked", 0);
+        JsonNode removal = namespace.get("demo", "/v1/namespaces/" + namespace.name() + "/groups/hooked/removals/" + pod);
+        assertThat(removal.path("reason").asText().equals("evicted")
+                        || removal.path("probes").toString().contains("has ended"))
+                .as("the lease or the kubelet has ended it, not the sidecar's goodbye: %s", removal)
+                .isTrue();
+    }
+
+    private String askSidecar(String pod, String query) {
+        return namespace.kubectl(
+                "exec", pod, "-c", "app", "--", "sh", "-c", "wget -qO- \"http://127.0.0.1:7117/v1/self?" + query + '"');
+    }
+
     private boolean sidecarRuns(String pod) {
         return status(pod).getInitContainerStatuses().stream()
                 .anyMatch(status ->

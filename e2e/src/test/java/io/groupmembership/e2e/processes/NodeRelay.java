@@ -1,0 +1,111 @@
+package io.groupmembership.e2e.processes;
+
+import io.groupmembership.e2e.client.Started;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Stands between an agent and a node. It can silence the open connections, and deliver a request again later. */
+final class NodeRelay implements Started.Part {
+    private final ServerSocket listening = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
+    private final URI node;
+    private final List<Connection> connections = new CopyOnWriteArrayList<>();
+
+    private static final class Connection {
+        final Socket agent;
+        final Socket node;
+        volatile String request = "";
+        volatile boolean silent;
+
+        Connection(Socket agent, Socket node) {
+            this.agent = agent;
+            this.node = node;
+        }
+    }
+
+    private NodeRelay(URI node) throws IOException {
+        this.node = node;
+    }
+
+    static NodeRelay to(URI node) throws IOException {
+        NodeRelay relay = Started.add(new NodeRelay(node));
+        Thread.ofVirtual().start(relay::accept);
+        return relay;
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + listening.getLocalPort();
+    }
+
+    /** The open connections bring nothing more, as from a frozen node. New ones work. */
+    void silence() {
+        connections.forEach(connection -> connection.silent = true);
+    }
+
+    /** Sends the first request that contains this text again, and returns the node's response. */
+    String repeat(String text) throws IOException {
+        String request = connections.stream()
+                .map(connection -> connection.request)
+                .filter(one -> one.contains(text))
+                .findFirst()
+                .orElseThrow();
+        try (Socket socket = new Socket(node.getHost(), node.getPort())) {
+            socket.setSoTimeout((int) ProcessCluster.LIMIT.toMillis());
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Connection connection = new Connection(listening.accept(), new Socket(node.getHost(), node.getPort()));
+                connections.add(connection);
+                Thread.ofVirtual().start(() -> copy(connection, connection.agent, connection.node));
+                Thread.ofVirtual().start(() -> copy(connection, connection.node, connection.agent));
+            }
+        } catch (IOException e) {
+            // the relay has ended
+        }
+    }
+
+    private static void copy(Connection connection, Socket from, Socket to) {
+        byte[] buffer = new byte[8 * 1024];
+        try (to) {
+            InputStream in = from.getInputStream();
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                if (from.equals(connection.agent)) {
+                    connection.request = connection.request.concat(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                }
+                if (!connection.silent) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
+            }
+        } catch (IOException e) {
+            // the other direction has closed the connection
+        }
+    }
+
+    @Override
+    public void end() {
+        try {
+            listening.close();
+            for (Connection connection : connections) {
+                connection.agent.close();
+            }
+        } catch (IOException e) {
+            // nothing else to do
+        }
+    }
+
+    @Override
+    public String lastWords() {
+        return "";
+    }
+}
