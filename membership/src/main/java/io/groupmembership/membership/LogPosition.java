@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import java.util.OptionalInt;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,25 +11,28 @@ import java.util.List;
  * @param term the latest term that the node knows
  * @param commitIndex the commit index, if the node leads in this term and has committed an entry of it; otherwise
  *     {@link #NOT_LEADING}
- * @param readsAmendments whether the node can read commands of {@link FormatLevel#AMENDMENTS}
+ * @param formats the format levels that the node accepts
  */
-public record LogPosition(List<String> voters, long term, long commitIndex, boolean readsAmendments) {
+public record LogPosition(List<String> voters, long term, long commitIndex, FormatSupport formats) {
     public static final long NOT_LEADING = -1;
 
     private static final int VERSION = 1;
     private static final int MOST_VOTERS = 100;
     private static final int TEXT_BYTES = 4_096;
+    private static final int NOT_HELD = 0;
 
-    /** The position of a node of this release. */
+    /** The position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
-        this(voters, term, commitIndex, true);
+        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()));
     }
 
     public byte[] encode() {
         WireWriter out = new WireWriter(256);
         out.putByte(VERSION).putLong(term).putLong(commitIndex).putSize(voters.size(), MOST_VOTERS);
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
-        return out.putBoolean(readsAmendments).toByteArray();
+        // nodes that know only level 2 read this, and nothing after it
+        out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
+        return out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).toByteArray();
     }
 
     /**
@@ -49,6 +53,16 @@ public record LogPosition(List<String> voters, long term, long commitIndex, bool
         for (int i = 0; i < count; i++) {
             voters.add(in.getString(TEXT_BYTES));
         }
-        return new LogPosition(List.copyOf(voters), term, commitIndex, !in.atEnd() && in.getBoolean());
+        return new LogPosition(List.copyOf(voters), term, commitIndex, readFormats(in));
+    }
+
+    private static FormatSupport readFormats(WireReader in) {
+        boolean allowsAmendments = !in.atEnd() && in.getBoolean();
+        if (in.atEnd()) {
+            return FormatSupport.upTo(allowsAmendments ? FormatLevel.AMENDMENTS : FormatLevel.LEASES);
+        }
+        int known = in.getSize(Integer.MAX_VALUE);
+        int heldAt = in.getSize(Integer.MAX_VALUE);
+        return new FormatSupport(known, heldAt == NOT_HELD ? OptionalInt.empty() : OptionalInt.of(heldAt));
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import org.jspecify.annotations.Nullable;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.protocol.Limits;
@@ -35,25 +36,13 @@ class MemberRules {
     }
 
     private Result joinOne(Joiner joiner, NextView next) {
-        GroupState group = next.group();
         MemberSpec spec = joiner.spec();
-        Member current = group.members().sameId(spec);
-        if (current != null && isSameJoin(current.spec(), spec)) {
-            return joined(false, current, group, next.isNew(current) ? next.number() : group.view());
-        }
-        Optional<RemovalRecord> ended = spec.hasAgent()
-                ? tables.removals().find(group.key(), spec.memberId(), spec.instance())
-                : Optional.empty();
-        if (ended.isPresent()) {
-            return new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation());
+        Member current = next.group().members().sameId(spec);
+        Optional<Result> unchanged = joinWithoutChange(joiner, current, next);
+        if (unchanged.isPresent()) {
+            return unchanged.get();
         }
         if (current != null) {
-            if (isSuccessor(spec, current)) {
-                return new Result.Revoked(current.incarnation());
-            }
-            if (next.isNew(current) || !mayReplace(joiner, current)) {
-                return new Result.Refused(Refusal.OTHER_INSTANCE, current.incarnation());
-            }
             if (current.hasLease()) {
                 LeaveReason reason = current.revocation() == null
                         ? LeaveReason.REPLACED
@@ -61,10 +50,38 @@ class MemberRules {
                 return revoke(current, new Revocation(reason, Optional.of(spec)), next);
             }
             next.remove(current, LeaveReason.REPLACED, Evidence.NONE);
-        } else if (group.members().size() >= group.policy().maxMembers()) {
-            return new Result.Refused(Refusal.GROUP_FULL, group.policy().maxMembers());
         }
-        return joined(true, next.add(spec), group, next.number());
+        return joined(true, next.add(spec), next.group(), next.number());
+    }
+
+    /**
+     * The result of a join that is refused or repeated; empty for any other.
+     *
+     * @param current the member that has the joiner's id
+     */
+    final Optional<Result> joinWithoutChange(Joiner joiner, @Nullable Member current, NextView next) {
+        GroupState group = next.group();
+        MemberSpec spec = joiner.spec();
+        if (current != null && isSameJoin(current.spec(), spec)) {
+            return Optional.of(joined(false, current, group, next.isNew(current) ? next.number() : group.view()));
+        }
+        Optional<RemovalRecord> ended = spec.hasAgent()
+                ? tables.removals().find(group.key(), spec.memberId(), spec.instance())
+                : Optional.empty();
+        if (ended.isPresent()) {
+            return Optional.of(new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation()));
+        }
+        if (current == null) {
+            return group.members().size() >= group.policy().maxMembers()
+                    ? Optional.of(new Result.Refused(Refusal.GROUP_FULL, group.policy().maxMembers()))
+                    : Optional.empty();
+        }
+        if (isSuccessor(spec, current)) {
+            return Optional.of(new Result.Revoked(current.incarnation()));
+        }
+        return next.isNew(current) || !mayReplace(joiner, current)
+                ? Optional.of(new Result.Refused(Refusal.OTHER_INSTANCE, current.incarnation()))
+                : Optional.empty();
     }
 
     /** A joiner replaces only the incarnation that it names. Without one it never replaces a member with an agent. */
@@ -172,10 +189,7 @@ class MemberRules {
     /** Changes a member in place. A leading member keeps its order until its agent gives back the lead. */
     Result amend(Command.Amend amend, Applying applying) {
         return of(amend.group(), amend.memberId(), amend.incarnation(), applying, (member, next) -> {
-            Member amended = member;
-            for (Command.Amendment amendment : amend.amendments()) {
-                amended = amend(amended, amendment, next);
-            }
+            Member amended = amended(member, amend.amendments(), next);
             if (!amended.equals(member)) {
                 next.amend(amended);
             }
@@ -184,6 +198,14 @@ class MemberRules {
                     amended.equals(member) ? next.group().view() : next.number(),
                     amended.orUsual());
         });
+    }
+
+    final Member amended(Member member, List<Command.Amendment> amendments, NextView next) {
+        Member amended = member;
+        for (Command.Amendment amendment : amendments) {
+            amended = amend(amended, amendment, next);
+        }
+        return amended;
     }
 
     private Member amend(Member member, Command.Amendment amendment, NextView next) {

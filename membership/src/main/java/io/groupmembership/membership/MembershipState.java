@@ -148,6 +148,16 @@ public final class MembershipState {
 
     // ---- reading
 
+    /**
+     * The result that a request would get now, if it is a repetition under its key, or a join or an amendment that would
+     * change nothing. Empty for all other requests.
+     */
+    public Optional<Result> resultIfUnchanged(Request request) {
+        return request.idempotencyKey()
+                .flatMap(requestResults::earlier)
+                .or(() -> new DryRun(tables).resultIfUnchanged(request.command()));
+    }
+
     public UUID clusterId() {
         return clusterId;
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.node;
 
+import java.util.OptionalInt;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
@@ -71,6 +72,12 @@ public interface NodeSettings {
     /** The shortest time without a message from the leader before an election; the longest is twice that. */
     @WithDefault("500ms")
     Duration electionTimeout();
+
+    /**
+     * The highest format level that the cluster may rise to, so that an upgrade can be rolled back. One node with this
+     * setting holds the whole cluster. It does not lower a level that was reached.
+     */
+    OptionalInt maxFormatLevel();
 
     /** How many streams of changes one node serves. */
     @WithDefault("20000")

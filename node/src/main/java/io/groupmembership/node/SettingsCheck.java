@@ -1,5 +1,6 @@
 package io.groupmembership.node;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.node.identity.IdentityException;
 import java.time.Duration;
 
@@ -14,8 +15,16 @@ final class SettingsCheck {
         positive("gm.queue-capacity", settings.queueCapacity());
         positive("gm.snapshot-entries", settings.snapshotEntries());
         positive("gm.max-watchers", settings.maxWatchers());
+        settings.maxFormatLevel().ifPresent(SettingsCheck::formatLevel);
         if (settings.secretsGrace().isNegative()) {
             throw new IdentityException("gm.secrets-grace must not be negative");
+        }
+    }
+
+    private static void formatLevel(int level) {
+        if (level < FormatLevel.LEASES.number() || level > FormatLevel.LATEST.number()) {
+            throw new IdentityException("gm.max-format-level must be " + FormatLevel.LEASES.number() + " to "
+                    + FormatLevel.LATEST.number() + ", the levels that this release knows, not " + level);
         }
     }
 

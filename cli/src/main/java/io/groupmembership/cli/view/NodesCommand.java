@@ -1,5 +1,7 @@
 package io.groupmembership.cli.view;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
@@ -54,18 +56,35 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     private Table nodes(Nodes nodes) {
-        Table table = output.isWide()
-                ? new Table("NODE", "ADDRESS", "ROLE", "TERM", "LIVE", "MEMBERS", "UDP", "HASHKEY")
-                : new Table("NODE", "ADDRESS", "ROLE", "TERM", "LIVE", "MEMBERS");
+        List<String> headings = new ArrayList<>(List.of("NODE", "ADDRESS", "ROLE", "TERM", "LIVE", "MEMBERS"));
+        if (output.isWide()) {
+            headings.addAll(List.of("UDP", "HASHKEY"));
+        }
+        // older nodes don't report it
+        Integer level = nodes.formatLevel();
+        if (level != null) {
+            headings.add("FORMAT LEVEL");
+        }
+        Table table = new Table(headings.toArray(String[]::new));
         for (Nodes.Node n : nodes.nodes()) {
-            String live = n.live() ? "yes" : "no";
+            List<Object> row = new ArrayList<>(
+                    List.of(n.nodeId(), n.address(), n.role(), nodes.term(), n.live() ? "yes" : "no", n.members()));
             if (output.isWide()) {
-                table.row(n.nodeId(), n.address(), n.role(), nodes.term(), live, n.members(), n.udp(), n.hashKey());
-            } else {
-                table.row(n.nodeId(), n.address(), n.role(), nodes.term(), live, n.members());
+                row.addAll(List.of(n.udp(), n.hashKey()));
             }
+            if (level != null) {
+                row.add(level + " (" + support(n) + ")");
+            }
+            table.row(row.toArray());
         }
         return table;
+    }
+
+    private static String support(Nodes.Node node) {
+        if (node.knownFormatLevel() == null) {
+            return "no answer";
+        }
+        return "knows " + node.knownFormatLevel() + (node.maxFormatLevel() == null ? "" : ", holds at " + node.maxFormatLevel());
     }
 
     private static Table members(MonitoredMembers monitored) {

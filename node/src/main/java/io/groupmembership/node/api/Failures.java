@@ -1,6 +1,6 @@
 package io.groupmembership.node.api;
 
-import io.groupmembership.node.raft.OlderNodeException;
+import io.groupmembership.node.raft.FormatLevelException;
 import io.groupmembership.node.raft.OverloadedException;
 import io.groupmembership.node.raft.RefusedException;
 import io.groupmembership.node.raft.UnavailableException;
@@ -27,8 +27,9 @@ final class Failures {
             case UnavailableException e when e.outcomeUnknown() -> Problems.outcomeUnknown(message(e));
             case UnavailableException e -> Problems.unavailable(message(e));
             case OverloadedException e -> Problems.overloaded(message(e));
-            case OlderNodeException e when e.isSilent() -> Problems.unavailable(message(e));
-            case OlderNodeException e -> Problems.conflict("older-node", message(e));
+            case FormatLevelException e when e.isSilent() -> Problems.unavailable(message(e));
+            // also for a hold: released callers know this code, and try again later
+            case FormatLevelException e -> Problems.conflict("older-node", message(e));
             case RefusedException e -> Problems.conflict("refused", message(e));
             case RejectedExecutionException e -> Problems.shuttingDown();
             case HttpException e -> Problems.ofStatus(e.getStatusCode());

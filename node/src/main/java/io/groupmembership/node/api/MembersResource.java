@@ -5,7 +5,7 @@ import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.monitor.MemberKeys;
-import io.groupmembership.node.raft.OlderNodeException;
+import io.groupmembership.node.raft.FormatLevelException;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.groupmembership.protocol.api.BatchJoinRequest;
@@ -142,7 +142,7 @@ public class MembersResource {
                         group,
                         bound,
                         () -> propose(http, group, resource, joiners, bound, kept)
-                                .exceptionallyCompose(failure -> OlderNodeException.isCauseOf(failure)
+                                .exceptionallyCompose(failure -> FormatLevelException.isCauseOf(failure)
                                         ? propose(http, group, resource, joiners, leadingAtOnce(bound), kept)
                                         : CompletableFuture.failedFuture(failure))))
                 .thenCompose(result -> keptJoins.keep(group, joiners, kept, (Result.Joins) result));
@@ -167,8 +167,8 @@ public class MembersResource {
     }
 
     /**
-     * Lets pods lead before they are ready. Used if a node runs an older release, which supports no other joins: this
-     * is better than no member.
+     * Lets pods lead before they are ready. Used if the cluster can't reach the format level for other joins: this is
+     * better than no member.
      */
     private static List<Joiner> leadingAtOnce(List<Joiner> joiners) {
         return joiners.stream()

@@ -1,5 +1,13 @@
 package io.groupmembership.node.api;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MembershipState;
@@ -33,6 +41,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "nodes", description = "The nodes of the cluster, and their Raft group")
 public class NodesResource {
+    /** Short, because callers use this request to see whether a node has a majority. */
+    private static final Duration ANSWER_LIMIT = Duration.ofMillis(300);
+
     private final Reads reads;
     private final Replica replica;
     private final EncodedBodies bodies;
@@ -47,14 +58,26 @@ public class NodesResource {
     @Operation(
             operationId = "getNodes",
             summary = "The nodes of the cluster",
-            description = "The cluster's committed state, and the leader as the answering node sees it.")
+            description = "The cluster's committed state, the leader as the answering node sees it, and the format levels"
+                    + " that each node reports.")
     @APIResponse(
             responseCode = "200",
             description = "The nodes",
             content = @Content(schema = @Schema(implementation = Nodes.class)))
     public CompletionStage<Nodes> nodes(@Context RoutingContext http) {
-        return reads.read(http, MembershipState::nodes).thenApply(nodes -> nodes(nodes, replica.status()));
+        return reads.read(http, state -> new Committed(state.nodes(), state.level())).thenCompose(committed -> {
+            Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.formatSupport(ANSWER_LIMIT);
+            // nodes that are down would delay every response
+            return CompletableFuture.allOf(committed.nodes().stream()
+                            .filter(NodeRecord::live)
+                            .map(node -> answers.get(node.nodeId()))
+                            .filter(Objects::nonNull)
+                            .toArray(CompletableFuture[]::new))
+                    .thenApply(_ -> nodes(committed, replica.status(), answers));
+        });
     }
+
+    private record Committed(List<NodeRecord> nodes, FormatLevel level) {}
 
     /** A node that was removed from the configuration is shown while it is live. */
     private static boolean isShown(NodeRecord node, RaftStatus status) {
@@ -64,22 +87,34 @@ public class NodesResource {
                 || peers.stream().anyMatch(peer -> PeerId.nodeId(peer.peerId()).equals(node.nodeId()));
     }
 
-    private static Nodes nodes(List<NodeRecord> records, RaftStatus status) {
+    private static Nodes nodes(
+            Committed committed, RaftStatus status, Map<String, CompletableFuture<Optional<FormatSupport>>> answers) {
         return new Nodes(
                 status.leaderNodeId().orElse(null),
                 status.state().term(),
-                records.stream()
+                committed.nodes().stream()
                         .filter(node -> isShown(node, status))
                         .sorted(Comparator.comparing(NodeRecord::nodeId))
-                        .map(node -> new Nodes.Node(
-                                node.nodeId(),
-                                node.address(),
-                                node.udpAddress(),
-                                node.hashKey(),
-                                role(node.nodeId(), status),
-                                node.live(),
-                                node.members()))
-                        .toList());
+                        .map(node -> node(
+                                node,
+                                status,
+                                Optional.ofNullable(answers.get(node.nodeId()))
+                                        .flatMap(answer -> answer.getNow(Optional.empty()))))
+                        .toList(),
+                committed.level().number());
+    }
+
+    private static Nodes.Node node(NodeRecord node, RaftStatus status, Optional<FormatSupport> formats) {
+        return new Nodes.Node(
+                node.nodeId(),
+                node.address(),
+                node.udpAddress(),
+                node.hashKey(),
+                role(node.nodeId(), status),
+                node.live(),
+                node.members(),
+                formats.map(FormatSupport::known).orElse(null),
+                formats.map(FormatSupport::heldAt).filter(OptionalInt::isPresent).map(OptionalInt::getAsInt).orElse(null));
     }
 
     private static String role(String nodeId, RaftStatus status) {

@@ -9,7 +9,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
-import io.groupmembership.node.raft.OlderNodeException;
+import io.groupmembership.node.raft.FormatLevelException;
 import io.groupmembership.node.raft.Replica;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * Handles a member without an agent that joins again with other metadata. It stays the same member: its metadata is
- * replaced, and it keeps its incarnation and the lead. If a node still runs an older release, the member replaces
- * itself, as in that release.
+ * replaced, and it keeps its incarnation and the lead. If the cluster can't reach the format level for that, the
+ * member replaces itself.
  */
 @ApplicationScoped
 class RepeatedJoins {
@@ -50,7 +50,7 @@ class RepeatedJoins {
                         ? CompletableFuture.completedFuture(joined(amended, known.get()))
                         : join.get())
                 .exceptionallyCompose(failure ->
-                        OlderNodeException.isCauseOf(failure) ? join.get() : CompletableFuture.failedFuture(failure));
+                        FormatLevelException.isCauseOf(failure) ? join.get() : CompletableFuture.failedFuture(failure));
     }
 
     private Optional<Known> known(GroupKey group, Joiner joiner) {

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import java.time.Duration;
 import io.groupmembership.membership.LogPosition;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,9 @@ import org.apache.ratis.server.RaftServer;
 
 /** The nodes that {@link ReadRounds} asks, from this node's division. */
 record DivisionPeers(RaftServer.Division division, PeerQuestions questions) implements ReadRounds.Peers {
+    /** A read that waits longer is quicker through the log. */
+    private static final Duration ANSWER_LIMIT = Duration.ofMillis(200);
+
     @Override
     public String self() {
         return division.getId().toString();
@@ -30,6 +34,6 @@ record DivisionPeers(RaftServer.Division division, PeerQuestions questions) impl
         if (peer == null) {
             return CompletableFuture.failedFuture(new UnavailableException(peerId + " is not a peer now", false));
         }
-        return questions.ask(peer);
+        return questions.ask(peer, ANSWER_LIMIT);
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.CorruptDataException;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EntryCodec;
@@ -67,6 +68,7 @@ final class MembershipStateMachine extends BaseStateMachine {
     private final UUID clusterId;
     private final String nodeId;
     private final StateHolder holder;
+    private final FormatSupport formats;
     private final Events events;
     private final LongSupplier clockMillis;
     private final Snapshots storage = new Snapshots();
@@ -96,16 +98,21 @@ final class MembershipStateMachine extends BaseStateMachine {
         void configurationHas(int peers);
     }
 
-    MembershipStateMachine(UUID clusterId, String nodeId, StateHolder holder, Events events, LongSupplier clockMillis) {
+    MembershipStateMachine(UUID clusterId, String nodeId, StateHolder holder, FormatSupport formats, Events events, LongSupplier clockMillis) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.holder = holder;
+        this.formats = formats;
         this.events = events;
         this.clockMillis = clockMillis;
     }
 
     static Urgency urgencyOf(RaftServer.Division division) {
         return ((MembershipStateMachine) division.getStateMachine()).urgency;
+    }
+
+    static FormatSupport formatSupportOf(RaftServer.Division division) {
+        return ((MembershipStateMachine) division.getStateMachine()).formats;
     }
 
     // ---- lifecycle

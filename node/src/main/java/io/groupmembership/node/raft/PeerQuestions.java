@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import java.time.Duration;
 import io.groupmembership.membership.CorruptDataException;
 import io.groupmembership.membership.LogPosition;
 import io.groupmembership.protocol.tls.ReloadingTls;
@@ -41,13 +42,15 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerLink} would need more threads, and an older node that does not know the question would close its
  * connection. Here it answers that the method does not exist.
  *
- * <p>Questions to a node share one stream, and are answered in order. If one gets no answer for {@value #LIMIT_MILLIS}
- * ms, all of them fail, and so do further ones for {@value #PAUSE_MILLIS} ms: otherwise each read would connect to a
- * node that is down or too old to answer.
+ * <p>Questions to a node share one stream, and are answered in order. A question fails once the oldest unanswered one
+ * has waited for its limit, so further questions to a silent node fail at once. The connection stays for {@value
+ * #SILENT_MILLIS} ms, because setting it up may take longer than a question can wait. After it has ended, questions
+ * fail for {@value #PAUSE_MILLIS} ms: otherwise each read would connect to a node that is down or too old to answer.
  */
 final class PeerQuestions implements AutoCloseable {
     private static final String SERVICE = "groupmembership.Peers";
-    private static final long LIMIT_MILLIS = 200;
+    private static final long SWEEP_MILLIS = 50;
+    private static final long SILENT_MILLIS = 2_000;
     private static final long PAUSE_MILLIS = 500;
 
     /** The request is the id of a group, the answer a {@link LogPosition}. */
@@ -110,13 +113,13 @@ final class PeerQuestions implements AutoCloseable {
     // ---- asking
 
     /** Fails if the node does not answer in time. */
-    CompletableFuture<LogPosition> ask(RaftPeer peer) {
+    CompletableFuture<LogPosition> ask(RaftPeer peer, Duration limit) {
         Line line = lines.get(peer.getAddress());
         if (line == null || line.isOver()) {
             line = lines.compute(
                     peer.getAddress(), (address, known) -> known == null || known.isOver() ? new Line(address) : known);
         }
-        return line.ask();
+        return line.ask(limit.toNanos());
     }
 
     /**
@@ -132,11 +135,9 @@ final class PeerQuestions implements AutoCloseable {
                 }
                 resting = false;
                 asked.drainPermits();
-                Thread.sleep(LIMIT_MILLIS / 4);
+                Thread.sleep(SWEEP_MILLIS);
                 long now = System.nanoTime();
-                lines.values().stream()
-                        .filter(line -> line.isLate(now))
-                        .forEach(line -> line.end(Status.DEADLINE_EXCEEDED));
+                lines.values().forEach(line -> line.failLate(now));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -154,10 +155,10 @@ final class PeerQuestions implements AutoCloseable {
         private final ManagedChannel channel;
         private final StreamObserver<byte[]> questions;
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
-        private volatile boolean ended;
+        private volatile @Nullable Throwable endedBy;
         private volatile long endedNanos;
 
-        private record Asked(long sinceNanos, CompletableFuture<LogPosition> answer) {}
+        private record Asked(long sinceNanos, long limitNanos, CompletableFuture<LogPosition> answer) {}
 
         private Line(String address) {
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
@@ -170,13 +171,17 @@ final class PeerQuestions implements AutoCloseable {
             questions = ClientCalls.asyncBidiStreamingCall(channel.newCall(POSITIONS, CallOptions.DEFAULT), this);
         }
 
-        private synchronized CompletableFuture<LogPosition> ask() {
-            CompletableFuture<LogPosition> answer = new CompletableFuture<>();
-            if (ended) {
-                answer.completeExceptionally(Status.UNAVAILABLE.asException());
-                return answer;
+        private synchronized CompletableFuture<LogPosition> ask(long limitNanos) {
+            Throwable failure = endedBy;
+            if (failure != null) {
+                return CompletableFuture.failedFuture(failure);
             }
-            waiting.add(new Asked(System.nanoTime(), answer));
+            long now = System.nanoTime();
+            if (silenceNanos(now) > limitNanos) {
+                return CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asException());
+            }
+            CompletableFuture<LogPosition> answer = new CompletableFuture<>();
+            waiting.add(new Asked(now, limitNanos, answer));
             if (resting) {
                 asked.release();
             }
@@ -186,16 +191,32 @@ final class PeerQuestions implements AutoCloseable {
 
         /** Takes no lock, because the caller may hold this object's. */
         private boolean isOver() {
-            return ended && System.nanoTime() - endedNanos > TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+            return endedBy != null && System.nanoTime() - endedNanos > TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
         }
 
         private synchronized boolean isWaiting() {
             return !waiting.isEmpty();
         }
 
-        private synchronized boolean isLate(long nowNanos) {
+        private synchronized long silenceNanos(long nowNanos) {
             Asked first = waiting.peek();
-            return first != null && nowNanos - first.sinceNanos() > TimeUnit.MILLISECONDS.toNanos(LIMIT_MILLIS);
+            return first == null ? 0 : nowNanos - first.sinceNanos();
+        }
+
+        /** Late questions keep their place in the queue, because their answers may still come. */
+        private void failLate(long nowNanos) {
+            long silenceNanos;
+            List<Asked> late;
+            synchronized (this) {
+                silenceNanos = silenceNanos(nowNanos);
+                late = waiting.stream()
+                        .filter(one -> silenceNanos > one.limitNanos() && !one.answer().isDone())
+                        .toList();
+            }
+            late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));
+            if (silenceNanos > TimeUnit.MILLISECONDS.toNanos(SILENT_MILLIS)) {
+                end(Status.DEADLINE_EXCEEDED);
+            }
         }
 
         @Override
@@ -222,9 +243,9 @@ final class PeerQuestions implements AutoCloseable {
         public void onError(Throwable failure) {
             List<Asked> unanswered;
             synchronized (this) {
-                if (!ended) {
+                if (endedBy == null) {
                     endedNanos = System.nanoTime();
-                    ended = true;
+                    endedBy = failure;
                 }
                 unanswered = new ArrayList<>(waiting);
                 waiting.clear();

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
@@ -79,6 +80,7 @@ public final class RaftNode implements Replica {
     private final Optional<ReloadingTls> tls;
     private final ProcessEnd processEnd;
     private final Function<MembershipState, Long> longestLease;
+    private final FormatSupport formats;
     private final StateHolder holder;
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
@@ -128,6 +130,7 @@ public final class RaftNode implements Replica {
         this.processEnd = processEnd;
         this.identity = identity;
         this.settings = settings;
+        this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
         this.groupId = RaftGroupId.valueOf(identity.groupId());
         this.peerId = RaftPeerId.valueOf(identity.self().peerId());
@@ -182,6 +185,7 @@ public final class RaftNode implements Replica {
                         identity.clusterId(),
                         identity.self().nodeId(),
                         holder,
+                        formats,
                         new Events(),
                         System::currentTimeMillis))
                 .build();
@@ -369,12 +373,13 @@ public final class RaftNode implements Replica {
         if (now == null) {
             return notStarted();
         }
-        if (holder.read(MembershipState::level).includes(FormatLevel.of(request.command()))) {
-            return now.commit.submit(request);
-        }
-        return new OtherReleases(now.division, now.questions)
-                .readAmendments()
-                .thenCompose(_ -> now.commit.submit(request));
+        return new FormatGate(this, now.commit::submit).submit(request);
+    }
+
+    @Override
+    public Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit) {
+        Running now = running;
+        return now == null ? Map.of() : new OtherReleases(now.division, now.questions).askAll(limit);
     }
 
     /**

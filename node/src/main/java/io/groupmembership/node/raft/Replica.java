@@ -1,5 +1,8 @@
 package io.groupmembership.node.raft;
 
+import java.time.Duration;
+import java.util.Map;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
@@ -14,6 +17,7 @@ public interface Replica {
      *
      * @return completes with the result. Fails within the request timeout with an {@link UnavailableException} if there
      *     is no majority (it says whether the outcome is unknown), or at once with an {@link OverloadedException}.
+     *     Fails with a {@link FormatLevelException} if it needs a format level that the cluster can't reach now.
      *     Never blocks; dependent futures may run on a thread of Ratis and must not block it.
      */
     CompletableFuture<Result> submit(Request request);
@@ -32,6 +36,13 @@ public interface Replica {
 
     /** Like {@link #read}, but never waits: empty if an entry is being applied. */
     <T> Optional<T> readAtOnce(Function<MembershipState, T> reader);
+
+    /**
+     * Asks all nodes of the configuration, including this one, which format levels they accept.
+     *
+     * @return by nodeId. The futures never fail: one is empty if its node does not answer within the limit
+     */
+    Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit);
 
     /** Registers a listener before the node starts. */
     void addListener(StateListener listener);

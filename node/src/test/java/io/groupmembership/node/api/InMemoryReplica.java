@@ -1,5 +1,10 @@
 package io.groupmembership.node.api;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalInt;
+import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.node.raft.FormatGate;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
@@ -59,6 +64,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     private MembershipState state = new MembershipState(UUID.randomUUID());
     private long index;
     private volatile Mood mood = Mood.WORKING;
+    private volatile Optional<FormatSupport> formats = Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty()));
 
     InMemoryReplica() {
         apply(List.of(new Request(
@@ -78,6 +84,20 @@ public class InMemoryReplica implements Replica, RaftAdministration {
 
     @Override
     public CompletableFuture<Result> submit(Request request) {
+        return new FormatGate(this, this::append).submit(request);
+    }
+
+    @Override
+    public Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit) {
+        return Map.of("node-1", CompletableFuture.completedFuture(formats));
+    }
+
+    /** @param answer what the node says about format levels; empty if it is silent */
+    void setFormats(Optional<FormatSupport> answer) {
+        formats = answer;
+    }
+
+    private CompletableFuture<Result> append(Request request) {
         return failure()
                 .<CompletableFuture<Result>>map(CompletableFuture::failedFuture)
                 .orElseGet(() -> CompletableFuture.supplyAsync(

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import java.util.OptionalInt;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -77,9 +78,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     RaftNode start(String nodeId) {
+        return start(nodeId, OptionalInt.empty());
+    }
+
+    RaftNode start(String nodeId, OptionalInt maxFormatLevel) {
         NodeIdentity identity = NodeIdentity.load(nodeId, directory.resolve("cluster.json"), directory.resolve(nodeId));
         RaftNode node = new RaftNode(
-                identity, new Settings(nodeId, directory, electionTimeout), tls.apply(nodeId), (code, line) -> {
+                identity, new Settings(nodeId, directory, electionTimeout, maxFormatLevel), tls.apply(nodeId), (code, line) -> {
                     ends.add(nodeId + ": " + line);
                     throw new IllegalStateException("ended with " + code + ": " + line);
                 });
@@ -157,14 +162,18 @@ public final class TestCluster implements AutoCloseable {
     }
 
     static NodeSettings settings(NodeIdentity identity) {
+        return settings(identity, OptionalInt.empty());
+    }
+
+    static NodeSettings settings(NodeIdentity identity, OptionalInt maxFormatLevel) {
         Path directory = identity.dataDirectory().toAbsolutePath().getParent();
         if (directory == null) {
             throw new IllegalArgumentException(identity.dataDirectory() + " has no parent");
         }
-        return new Settings(identity.self().nodeId(), directory, Duration.ofMillis(300));
+        return new Settings(identity.self().nodeId(), directory, Duration.ofMillis(300), maxFormatLevel);
     }
 
-    private record Settings(String nodeId, Path directory, Duration electionTimeout) implements NodeSettings {
+    private record Settings(String nodeId, Path directory, Duration electionTimeout, OptionalInt maxFormatLevel) implements NodeSettings {
         @Override
         public Optional<Path> clusterFile() {
             return Optional.of(directory.resolve("cluster.json"));

@@ -3,8 +3,18 @@ package io.groupmembership.protocol.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of the cluster, and which of them leads. */
-public record Nodes(@Nullable String leader, long term, List<Node> nodes) {
+/**
+ * The nodes of the cluster, and which of them leads.
+ *
+ * @param formatLevel the level of the formats in the cluster's log, which every node must know; null from a node of an
+ *     older version
+ */
+public record Nodes(@Nullable String leader, long term, List<Node> nodes, @Nullable Integer formatLevel) {
+    /** Without a format level. */
+    public Nodes(@Nullable String leader, long term, List<Node> nodes) {
+        this(leader, term, nodes, null);
+    }
+
     /**
      * @param address the base URL of the HTTP API
      * @param udp the address that heartbeats come from, host:port
@@ -12,7 +22,15 @@ public record Nodes(@Nullable String leader, long term, List<Node> nodes) {
      * @param role leader or follower; or candidate, if that is how the answering node sees itself
      * @param live whether the node takes part in monitoring
      * @param members how many members the node monitors
+     * @param knownFormatLevel the highest format level that its release knows; null if it did not answer
+     * @param maxFormatLevel the level at which it holds the cluster; null if it holds none, or did not answer
      */
     public record Node(
-            String nodeId, String address, String udp, String hashKey, String role, boolean live, int members) {}
+            String nodeId, String address, String udp, String hashKey, String role, boolean live, int members,
+            @Nullable Integer knownFormatLevel, @Nullable Integer maxFormatLevel) {
+        /** Without format levels. */
+        public Node(String nodeId, String address, String udp, String hashKey, String role, boolean live, int members) {
+            this(nodeId, address, udp, hashKey, role, live, members, null, null);
+        }
+    }
 }

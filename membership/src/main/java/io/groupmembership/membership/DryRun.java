@@ -1,0 +1,74 @@
+package io.groupmembership.membership;
+
+import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.protocol.Limits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds out, without changing the state, whether a command would be refused or have no effect. Every log entry raises
+ * the {@link FormatLevel} to its own, whatever its result, so such a command must be answered without the log.
+ */
+final class DryRun extends MemberRules {
+    private static final Applying NO_ENTRY =
+            new Applying(new Entry("", 0, new Batch(0, 0, 0, List.of())), -1, EventSink.NONE);
+
+    private final Tables tables;
+
+    DryRun(Tables tables) {
+        super(tables);
+        this.tables = tables;
+    }
+
+    /** The result of a join or an amendment that changes nothing. Empty for all other commands. */
+    Optional<Result> resultIfUnchanged(Command command) {
+        return switch (command) {
+            case Command.Join join -> resultOf(join);
+            case Command.Amend amend -> resultOf(amend);
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Result> resultOf(Command.Join join) {
+        Optional<GroupState> group = tables.groups().getOrNew(join.group(), NO_ENTRY);
+        if (group.isEmpty()) {
+            return Optional.of(new Result.Joins(Collections.nCopies(
+                    join.joiners().size(), new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS))));
+        }
+        NextView next = new NextView(tables, group.get(), NO_ENTRY);
+        List<Result> results = new ArrayList<>();
+        for (Command.Joiner joiner : join.joiners()) {
+            Optional<Result> result =
+                    joinWithoutChange(joiner, group.get().members().sameId(joiner.spec()), next);
+            if (result.isEmpty()) {
+                return Optional.empty();
+            }
+            results.add(result.get());
+        }
+        return Optional.of(new Result.Joins(List.copyOf(results)));
+    }
+
+    private Optional<Result> resultOf(Command.Amend amend) {
+        GroupState group = tables.groups().get(amend.group());
+        Member member =
+                group == null ? null : group.members().find(amend.memberId()).orElse(null);
+        if (group == null || member == null) {
+            return Optional.of(new Result.Refused(Refusal.NOT_A_MEMBER, 0));
+        }
+        if (!isMeant(member, amend.incarnation())) {
+            return Optional.of(new Result.Refused(Refusal.OTHER_INCARNATION, member.incarnation()));
+        }
+        return amended(member, amend.amendments(), new NextView(tables, group, NO_ENTRY))
+                        .equals(member)
+                ? Optional.of(new Result.Amended(member.incarnation(), group.view(), member.orUsual()))
+                : Optional.empty();
+    }
+
+    /** Does not advance the counter. */
+    @Override
+    long nextOrder() {
+        return tables.numbers().lastIncarnation() + 1;
+    }
+}

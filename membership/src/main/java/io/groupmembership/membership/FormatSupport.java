@@ -1,0 +1,30 @@
+package io.groupmembership.membership;
+
+import java.util.OptionalInt;
+
+/**
+ * The {@link FormatLevel}s that one node accepts. They are numbers, because a later release knows levels that this one
+ * does not.
+ *
+ * @param known the highest level that the node's release knows
+ * @param heldAt the level above which the cluster must not rise, if the node has that setting
+ */
+public record FormatSupport(int known, OptionalInt heldAt) {
+    public static FormatSupport ofThisRelease(OptionalInt heldAt) {
+        return new FormatSupport(FormatLevel.LATEST.number(), heldAt);
+    }
+
+    /** For a node of a release that has no setting to hold the level. */
+    public static FormatSupport upTo(FormatLevel known) {
+        return new FormatSupport(known.number(), OptionalInt.empty());
+    }
+
+    public boolean knows(FormatLevel level) {
+        return level.number() <= known;
+    }
+
+    /** Whether this node lets the cluster rise to the level. */
+    public boolean allows(FormatLevel level) {
+        return knows(level) && level.number() <= heldAt.orElse(known);
+    }
+}

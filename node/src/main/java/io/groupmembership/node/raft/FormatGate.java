@@ -1,0 +1,77 @@
+package io.groupmembership.node.raft;
+
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.MembershipState;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Keeps a command out of the log if it would raise the {@link FormatLevel} needlessly or too early. A node that can't
+ * read an entry stops, and the level never falls. So a command above the state's level is proposed only if
+ *
+ * <ol>
+ *   <li>it would change the state; otherwise the state provides its result, and
+ *   <li>every node allows its level, even one that is down.
+ * </ol>
+ *
+ * <p>After that, the entry in the log proves that all nodes know the level.
+ *
+ * @param log proposes a request without any check
+ */
+public record FormatGate(Replica replica, Function<Request, CompletableFuture<Result>> log) {
+    /** Enough for a new TLS connection to a distant node. */
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+    /** Like {@link Replica#submit}. */
+    public CompletableFuture<Result> submit(Request request) {
+        FormatLevel needed = FormatLevel.of(request.command());
+        // most requests need not wait for the state
+        if (needed == FormatLevel.LEASES || isReached(needed)) {
+            return log.apply(request);
+        }
+        return replica.barrier().thenCompose(_ -> {
+            if (isReached(needed)) {
+                return log.apply(request);
+            }
+            return resultIfUnchanged(request)
+                    .orElseGet(() -> allowedByAll(needed)
+                            // the member may have left while the nodes were asked
+                            .thenCompose(_ -> resultIfUnchanged(request).orElseGet(() -> log.apply(request))));
+        });
+    }
+
+    private boolean isReached(FormatLevel level) {
+        return replica.read(MembershipState::level).includes(level);
+    }
+
+    private Optional<CompletableFuture<Result>> resultIfUnchanged(Request request) {
+        return replica.read(state -> state.resultIfUnchanged(request)).map(CompletableFuture::completedFuture);
+    }
+
+    /** Fails at the first refusal, without waiting for silent nodes. */
+    private CompletableFuture<Void> allowedByAll(FormatLevel needed) {
+        Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.formatSupport(ANSWER_LIMIT);
+        CompletableFuture<Void> allowed = new CompletableFuture<>();
+        CompletableFuture<?>[] checks = answers.entrySet().stream()
+                .map(answer -> answer.getValue()
+                        .thenAccept(support -> support.filter(one -> !one.allows(needed))
+                                .ifPresent(one -> allowed.completeExceptionally(
+                                        FormatLevelException.refusedBy(answer.getKey(), one, needed)))))
+                .toArray(CompletableFuture[]::new);
+        var _ = CompletableFuture.allOf(checks)
+                .thenRun(() -> answers.entrySet().stream()
+                        .filter(answer -> answer.getValue().join().isEmpty())
+                        .findFirst()
+                        .ifPresentOrElse(
+                                silent -> allowed.completeExceptionally(
+                                        FormatLevelException.silent(silent.getKey(), needed)),
+                                () -> allowed.complete(null)));
+        return allowed;
+    }
+}
