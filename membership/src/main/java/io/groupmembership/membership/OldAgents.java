@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import java.util.Optional;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -37,6 +38,20 @@ public class OldAgents {
         state.leader(group)
                 .filter(Member::isHeldBack)
                 .ifPresentOrElse(leader -> heldBackSince(group, leader, nowNanos), () -> leaders.remove(group));
+    }
+
+    /**
+     * For a caller that sees the state only between log entries. One entry may end a hold-back and begin another, and
+     * only its changes show that break.
+     *
+     * @param state includes the change, and perhaps later ones
+     */
+    public void viewChanged(MembershipState state, ViewChange change, long nowNanos) {
+        if (change.amended().stream()
+                .anyMatch(member -> !member.isHeldBack() && change.leader().equals(Optional.of(member.memberId())))) {
+            leaders.remove(change.group());
+        }
+        viewChanged(state, change.group(), nowNanos);
     }
 
     /** Call this if the node has skipped views, as with a snapshot. */

@@ -11,8 +11,17 @@ import java.util.Map;
 final class AmendValidation {
     private AmendValidation() {}
 
-    /** @param metadata the member's current metadata, as far as this node knows it */
+    /**
+     * @param metadata the member's current metadata, as far as this node knows it
+     * @return the amendments without the token, which {@link Handovers} adds
+     */
     static List<Amendment> amendments(AmendRequest request, Map<String, String> metadata) {
+        if (request.token() != null && !Boolean.FALSE.equals(request.lead())) {
+            throw Problems.invalidField("token", "is allowed only if lead is false");
+        }
+        if (request.token() != null && request.token() < 1) {
+            throw Problems.invalidField("token", "must be 1 or more");
+        }
         List<Amendment> amendments = new ArrayList<>();
         if (request.drained() != null) {
             amendments.add(new Amendment.Drained(request.drained()));

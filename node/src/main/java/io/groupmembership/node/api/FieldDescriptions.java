@@ -69,7 +69,10 @@ final class FieldDescriptions {
                             "sent by the member itself. false: it gives up the lead, and its application knows. true:"
                                     + " it may lead again",
                             "metadata",
-                            "replaces all of its metadata, as in a JoinRequest; not allowed for a pod")),
+                            "replaces all of its metadata, as in a JoinRequest; not allowed for a pod",
+                            "token",
+                            "only with lead false: the token that the member gives up. If it has another one by now, it"
+                                    + " keeps that one, so the request may be repeated or arrive late")),
             Map.entry(
                     "AmendResponse",
                     Map.of(

@@ -37,6 +37,7 @@ final class FieldLimits {
         join(in(schemas, "JoinRequest"));
         in(schemas, "AmendRequest").setMinProperties(1);
         metadata(in(in(schemas, "AmendRequest").getProperties(), "metadata"));
+        in(in(schemas, "AmendRequest").getProperties(), "token").setMinimum(BigDecimal.ONE);
         list(in(schemas, "BatchJoinRequest"), Limits.BATCH_MEMBERS);
         list(in(schemas, "EvidenceRequest"), EvidenceValidation.MOST_MEMBERS);
         text(in(in(schemas, "EvidenceRequest").getProperties(), "by"), Evidence.MAX_TEXT);

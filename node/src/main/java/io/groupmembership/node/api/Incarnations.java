@@ -1,14 +1,16 @@
 package io.groupmembership.node.api;
 
+import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Parses the query parameter {@code incarnation}. */
+/** Parses query parameters that name an incarnation. */
 final class Incarnations {
     private Incarnations() {}
 
     /** Throws a problem that names the parameter unless it is an integer of 1 or more, written only in digits. */
-    static OptionalLong parse(Optional<String> parameter) {
+    static OptionalLong parse(RoutingContext http, String name) {
+        Optional<String> parameter = QueryParameters.single(http, name);
         if (parameter.isEmpty()) {
             return OptionalLong.empty();
         }
@@ -22,6 +24,6 @@ final class Incarnations {
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw Problems.invalidParameter("incarnation", "must be an integer from 1 to " + Long.MAX_VALUE);
+        throw Problems.invalidParameter(name, "must be an integer from 1 to " + Long.MAX_VALUE);
     }
 }

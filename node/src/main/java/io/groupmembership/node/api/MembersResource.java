@@ -71,13 +71,17 @@ public class MembersResource {
 
     private final RepeatedJoins repeatedJoins;
 
+    private final Amendments amendments;
+
     MembersResource(
             Writes writes,
             MemberKeys keys,
             JoinGuard joinGuard,
             KeptJoins keptJoins,
             PodRuns runs,
-            RepeatedJoins repeatedJoins) {
+            RepeatedJoins repeatedJoins,
+            Amendments amendments) {
+        this.amendments = amendments;
         this.repeatedJoins = repeatedJoins;
         this.keptJoins = keptJoins;
         this.runs = runs;
@@ -280,7 +284,7 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         String id = ResourceNames.memberId(memberId);
-        OptionalLong guard = Incarnations.parse(QueryParameters.single(http, "incarnation"));
+        OptionalLong guard = Incarnations.parse(http, "incarnation");
         Optional<UUID> instance = QueryParameters.single(http, "instance").map(JoinValidation::instanceParameter);
         if (guard.isPresent() && instance.isPresent()) {
             throw Problems.invalidParameter("instance", "can't be combined with incarnation");
@@ -325,8 +329,8 @@ public class MembersResource {
             description =
                     "With `drained`, the member gets no more work and can't lead. If it leads, it keeps the lead until"
                             + " its agent has told the application and given the lead back. `metadata` replaces the"
-                            + " member's metadata; it keeps its incarnation. All nodes must run a release that supports"
-                            + " this")
+                            + " member's metadata; it keeps its incarnation. A member gives up the lead with `lead` false and"
+                            + " its `token`. Changes need format level 2, which all nodes must know and allow")
     @Parameter(
             name = "incarnation",
             in = ParameterIn.QUERY,
@@ -346,30 +350,7 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         String id = ResourceNames.memberId(memberId);
-        OptionalLong guard = Incarnations.parse(QueryParameters.single(http, "incarnation"));
-        AmendRequest request = CollectedBody.json(http, AmendRequest.class);
-        List<Command.Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, id));
-        return writes.propose(
-                        http,
-                        List.of(namespace, groupName, "members", id),
-                        digest -> digest.add(guard.orElse(0)).add(amendments.toString()),
-                        new Command.Amend(group, id, guard, amendments))
-                .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
-                    Result.Amended amended = (Result.Amended) result;
-                    return Response.ok(new AmendResponse(
-                                    group.namespace(),
-                                    group.name(),
-                                    id,
-                                    amended.incarnation(),
-                                    amended.view(),
-                                    amended.leading().drained(),
-                                    !amended.leading().unready(),
-                                    amended.leading().order()))
-                            .build();
-                });
+        return amendments.amend(http, group, id).thenApply(amended -> Response.ok(amended).build());
     }
 
     private static void addTo(RequestDigest digest, Joiner joiner) {

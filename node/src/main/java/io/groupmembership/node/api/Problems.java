@@ -1,5 +1,6 @@
 package io.groupmembership.node.api;
 
+import java.time.Duration;
 import io.groupmembership.protocol.api.Problem;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,13 @@ public final class Problems {
 
     public static ProblemException unavailable(String detail) {
         return new ProblemException(problem(503, "unavailable", detail, null, null), RETRY_SOON);
+    }
+
+    /** @param retryAfter is rounded up to whole seconds */
+    static ProblemException unavailable(String detail, Duration retryAfter) {
+        return new ProblemException(
+                problem(503, "unavailable", detail, null, null),
+                Map.of("Retry-After", Long.toString(Math.ceilDiv(retryAfter.toNanos(), 1_000_000_000))));
     }
 
     static ProblemException outcomeUnknown(String detail) {

@@ -1,5 +1,8 @@
 package io.groupmembership.node.api;
 
+import java.util.Optional;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
@@ -30,15 +33,27 @@ class Writes {
      */
     CompletableFuture<Result> propose(
             RoutingContext http, List<String> resource, Consumer<RequestDigest> content, Command command) {
-        Request request = new Request(
-                IdempotencyKeys.of(
-                        RequestHeaders.single(http.request(), IdempotencyKeys.HEADER),
-                        http.request().method().name(),
-                        AccessGrant.of(http).map(grant -> grant.caller().id()),
-                        resource,
-                        content),
-                command);
+        return propose(new Request(key(http, resource, content), command));
+    }
+
+    CompletableFuture<Result> propose(Request request) {
         return replica.submit(request).thenApply(Writes::carriedOut);
+    }
+
+    /** The key for the request's Idempotency-Key, if it has one. */
+    static Optional<Request.IdempotencyKey> key(
+            RoutingContext http, List<String> resource, Consumer<RequestDigest> content) {
+        return IdempotencyKeys.of(
+                RequestHeaders.single(http.request(), IdempotencyKeys.HEADER),
+                http.request().method().name(),
+                AccessGrant.of(http).map(grant -> grant.caller().id()),
+                resource,
+                content);
+    }
+
+    /** The format level, as far as this node knows. It may be higher by now, but never lower. */
+    FormatLevel level() {
+        return replica.read(MembershipState::level);
     }
 
     /** The member's metadata, as far as this node knows. */

@@ -11,9 +11,21 @@ import org.jspecify.annotations.Nullable;
  * @param lead sent by the member itself. False: it gives up the lead, and its application knows. True: it may lead
  *     again
  * @param metadata replaces all of its metadata
+ * @param token only with {@code lead} false: the token that the member gives up. If it has another one by now, it
+ *     keeps that one
  */
 public record AmendRequest(
         @Nullable Boolean drained,
         @Nullable Boolean ready,
         @Nullable Boolean lead,
-        @Nullable Map<String, @Nullable String> metadata) {}
+        @Nullable Map<String, @Nullable String> metadata,
+        @Nullable Long token) {
+    /** Without a token. */
+    public AmendRequest(
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Boolean lead,
+            @Nullable Map<String, @Nullable String> metadata) {
+        this(drained, ready, lead, metadata, null);
+    }
+}

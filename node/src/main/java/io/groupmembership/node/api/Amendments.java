@@ -1,0 +1,75 @@
+package io.groupmembership.node.api;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.api.AmendRequest;
+import io.groupmembership.protocol.api.AmendResponse;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Carries out requests to change a member in place. */
+@ApplicationScoped
+class Amendments {
+    private final Writes writes;
+    private final Handovers handovers;
+    private final OldAgentHandovers oldAgents;
+
+    Amendments(Writes writes, Handovers handovers, OldAgentHandovers oldAgents) {
+        this.writes = writes;
+        this.handovers = handovers;
+        this.oldAgents = oldAgents;
+    }
+
+    /** Throws a problem, or fails with one. */
+    CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
+        OptionalLong incarnation = Incarnations.parse(http, "incarnation");
+        AmendRequest request = CollectedBody.json(http, AmendRequest.class);
+        List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
+        Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
+        // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
+        Optional<Request.IdempotencyKey> key = Writes.key(
+                http,
+                List.of(group.namespace(), group.name(), "members", memberId),
+                digest -> digest.add(incarnation.orElse(0)).add(amendments.toString()));
+        CompletableFuture<Result> result;
+        if (request.token() != null) {
+            result = handovers.giveUp(amend, request.token(), key);
+        } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
+            result = oldAgents.giveUp(amend);
+        } else {
+            result = writes.propose(new Request(key, amend));
+        }
+        return result.thenApply(done -> response(amend, done));
+    }
+
+    /** Agents that name no token send exactly this, and no User-Agent, unlike most other programs. */
+    private static boolean isFromOldAgent(RoutingContext http, Command.Amend amend) {
+        return amend.amendments().equals(List.of(Handovers.WITHOUT_TOKEN))
+                && amend.incarnation().isPresent()
+                && !http.request().headers().contains(HttpHeaders.USER_AGENT);
+    }
+
+    private static AmendResponse response(Command.Amend amend, Result result) {
+        if (result instanceof Result.Refused refused) {
+            throw Refusals.problem(refused);
+        }
+        Result.Amended amended = (Result.Amended) result;
+        return new AmendResponse(
+                amend.group().namespace(),
+                amend.group().name(),
+                amend.memberId(),
+                amended.incarnation(),
+                amended.view(),
+                amended.leading().drained(),
+                !amended.leading().unready(),
+                amended.leading().order());
+    }
+}

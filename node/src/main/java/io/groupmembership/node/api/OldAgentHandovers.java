@@ -1,0 +1,126 @@
+package io.groupmembership.node.api;
+
+import io.groupmembership.membership.Command.Amend;
+import io.groupmembership.membership.MembershipState;
+import io.groupmembership.membership.OldAgents;
+import io.groupmembership.membership.OldAgents.Decision;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.node.raft.Replica;
+import io.groupmembership.node.raft.StateListener;
+import io.groupmembership.protocol.clock.BootClock;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Carries out what {@link OldAgents} decides when an agent gives up the lead without naming its token. */
+@Singleton
+class OldAgentHandovers implements StateListener {
+    /**
+     * How long a request may be kept waiting. Such an agent waits 10 s for an answer, and repeats a request after 5 s at
+     * most, so one of its requests is here when the time is up.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(6);
+
+    /** The boot clock may be this coarse. */
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(10);
+
+    private final Replica replica;
+    private final Reads reads;
+    private final Handovers handovers;
+    private final LongSupplier clockNanos;
+
+    /** Guarded by itself. Take the state's lock first. */
+    private final OldAgents rule = new OldAgents();
+
+    @Inject
+    OldAgentHandovers(Replica replica, Reads reads, Handovers handovers) {
+        this(replica, reads, handovers, BootClock.system()::nanos);
+    }
+
+    OldAgentHandovers(Replica replica, Reads reads, Handovers handovers, LongSupplier clockNanos) {
+        this.replica = replica;
+        this.reads = reads;
+        this.handovers = handovers;
+        this.clockNanos = clockNanos;
+    }
+
+    void start(@Observes StartupEvent event) {
+        replica.addListener(this);
+    }
+
+    /** Fails with a problem if the agent has to ask again later. */
+    CompletableFuture<Result> giveUp(Amend amend) {
+        return giveUp(amend, PATIENCE);
+    }
+
+    /** @param unchanged the answer if the member stays as it is */
+    private record Decided(Decision decision, Result unchanged) {}
+
+    private CompletableFuture<Result> giveUp(Amend amend, Duration patience) {
+        return reads.readLatest(state -> decide(state, amend)).thenCompose(decided -> switch (decided.decision()) {
+            case Decision.Ignore _ -> CompletableFuture.completedFuture(decided.unchanged());
+            case Decision.GiveUp(long token) -> handovers.giveUpAtPresentLevel(amend, token);
+            case Decision.Wait(long nanos) ->
+                later(amend, Duration.ofNanos(Math.max(nanos, SHORTEST_DELAY.toNanos())), patience);
+        });
+    }
+
+    private Decided decide(MembershipState state, Amend amend) {
+        Amend nothing = new Amend(amend.group(), amend.memberId(), amend.incarnation(), List.of());
+        Result unchanged =
+                state.resultIfUnchanged(new Request(Optional.empty(), nothing)).orElseThrow();
+        if (unchanged instanceof Result.Refused) {
+            return new Decided(new Decision.Ignore(), unchanged);
+        }
+        synchronized (rule) {
+            return new Decided(
+                    rule.decide(
+                            amend.group(),
+                            state.member(amend.group(), amend.memberId()).orElseThrow(),
+                            clockNanos.getAsLong()),
+                    unchanged);
+        }
+    }
+
+    private CompletableFuture<Result> later(Amend amend, Duration delay, Duration patience) {
+        if (delay.compareTo(patience) > 0) {
+            throw Problems.unavailable(
+                    "the request names no token, so " + amend.memberId() + " keeps the lead until its application's"
+                            + " lease has expired: send it again, or name the token",
+                    delay.minus(patience));
+        }
+        return CompletableFuture.runAsync(
+                        () -> {}, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS))
+                .thenCompose(_ -> giveUp(amend, patience.minus(delay)));
+    }
+
+    @Override
+    public void viewChanged(ViewChange change) {
+        // a join neither begins nor ends a hold-back of the leader
+        if (change.amended().isEmpty() && change.left().isEmpty()) {
+            return;
+        }
+        var _ = replica.read(state -> {
+            synchronized (rule) {
+                rule.viewChanged(state, change, clockNanos.getAsLong());
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void replaced(MembershipState state) {
+        synchronized (rule) {
+            rule.forgetAll();
+        }
+    }
+}
