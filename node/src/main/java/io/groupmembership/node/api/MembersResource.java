@@ -73,6 +73,8 @@ public class MembersResource {
 
     private final Amendments amendments;
 
+    private final Leaves leaves;
+
     MembersResource(
             Writes writes,
             MemberKeys keys,
@@ -80,7 +82,9 @@ public class MembersResource {
             KeptJoins keptJoins,
             PodRuns runs,
             RepeatedJoins repeatedJoins,
-            Amendments amendments) {
+            Amendments amendments,
+            Leaves leaves) {
+        this.leaves = leaves;
         this.amendments = amendments;
         this.repeatedJoins = repeatedJoins;
         this.keptJoins = keptJoins;
@@ -257,6 +261,13 @@ public class MembersResource {
                             + " that has the memberId now.",
             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
     @Parameter(
+            name = "revoke",
+            in = ParameterIn.QUERY,
+            description = "Instead of `incarnation`: the incarnation whose agent exits while its application may still"
+                    + " rely on the lease. It is removed when the lease expires, or at once if it is a pod whose"
+                    + " application is known to have ended",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
+    @Parameter(
             name = "instance",
             in = ParameterIn.QUERY,
             description = "Instead of the incarnation: the instance whose join is withdrawn",
@@ -284,40 +295,7 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         String id = ResourceNames.memberId(memberId);
-        OptionalLong guard = Incarnations.parse(http, "incarnation");
-        Optional<UUID> instance = QueryParameters.single(http, "instance").map(JoinValidation::instanceParameter);
-        if (guard.isPresent() && instance.isPresent()) {
-            throw Problems.invalidParameter("instance", "can't be combined with incarnation");
-        }
-        Command command = instance.<Command>map(one -> new Command.Withdraw(group, id, one))
-                .orElseGet(() -> new Command.Leave(group, id, guard));
-        return runs.speaksForApplication(http, group, id, guard)
-                .thenCompose(_ -> writes.propose(
-                        http,
-                        List.of(namespace, groupName, "members", id),
-                        digest -> digest.add(guard.orElse(0))
-                                .add(instance.map(UUID::toString).orElse(null)),
-                        command))
-                .thenCompose(result -> guard.isPresent()
-                        ? CompletableFuture.completedFuture(result)
-                        : keptJoins.forget(group, id, result))
-                .thenApply(result -> {
-                    if (result instanceof Result.Done) {
-                        return Response.noContent().build();
-                    }
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
-                    if (result instanceof Result.Revoked revoked) {
-                        return Response.status(202)
-                                .entity(new PendingResponse(group.namespace(), group.name(), id, revoked.incarnation()))
-                                .build();
-                    }
-                    Result.Left left = (Result.Left) result;
-                    return Response.ok(new LeaveResponse(
-                                    group.namespace(), group.name(), id, left.incarnation(), left.view()))
-                            .build();
-                });
+        return leaves.leave(http, group, id);
     }
 
     @POST

@@ -46,9 +46,6 @@ class PodRuns {
     /** Half of the calls to the API server that may be in progress. */
     private static final int LOOKS_AT_ONCE = 32;
 
-    /** A kubelet ends the sidecar of a completed job at once, and reports the job's end a moment later. */
-    private static final int REPORT_MILLIS = 300;
-
     private final Pods pods;
     private final Reads reads;
     private final Replica replica;
@@ -119,58 +116,6 @@ class PodRuns {
         MemberSpec bound = MemberSpec.of(
                 spec.memberId(), spec.address(), spec.mode(), spec.heartbeatAddress(), spec.instance(), metadata);
         return new Joiner(leadsWhenReady ? bound.leadingWhenReady() : bound, joiner.replaces());
-    }
-
-    // ---- goodbyes
-
-    /**
-     * Completes if an incarnation may leave at once, and fails with a problem if its application may still be running:
-     * an agent that stops alone does not speak for the application.
-     */
-    CompletableFuture<?> speaksForApplication(
-            RoutingContext http, GroupKey group, String memberId, OptionalLong incarnation) {
-        boolean byRight = AccessGrant.of(http)
-                .map(grant -> grant.caller()
-                        .pod()
-                        .filter(pod -> pod.name().equals(memberId))
-                        .isEmpty())
-                .orElse(false);
-        if (pods.equals(Pods.NONE) || incarnation.isEmpty() || byRight) {
-            return CompletableFuture.completedFuture(true);
-        }
-        return reads.readLatest(state -> state.member(group, memberId)).thenCompose(found -> {
-            Optional<Member> member = found.filter(one -> one.incarnation() == incarnation.getAsLong());
-            return member.flatMap(one -> PodRun.ofMember(one.spec().metadata())).isEmpty()
-                    ? CompletableFuture.completedFuture(true)
-                    : hasEnded(group, member.get())
-                            .thenCompose(ended -> ended
-                                    ? CompletableFuture.completedFuture(true)
-                                    : CompletableFuture.supplyAsync(() -> true, afterItsReport())
-                                            .thenCompose(_ -> hasEnded(group, member.get()))
-                                            .thenApply(now -> {
-                                                if (now) {
-                                                    return true;
-                                                }
-                                                throw Problems.tooEarly(
-                                                        "the application of " + memberId
-                                                                + " is still running: the member is removed when it"
-                                                                + " ends or the lease expires",
-                                                        PodJoin.SOON_SECONDS);
-                                            }));
-        });
-    }
-
-    private static Executor afterItsReport() {
-        return CompletableFuture.delayedExecutor(REPORT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private CompletableFuture<Boolean> hasEnded(GroupKey group, Member member) {
-        return pods.look(group.namespace(), member.memberId()).thenApply(look -> switch (look) {
-            case Look.Seen(PodSeen pod) ->
-                PodGoodbye.of(pod, member.spec()) == PodGoodbye.ENDED;
-            case Look.Gone _, Look.NotAllowed _ -> true;
-            case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
-        });
     }
 
     // ---- evidence

@@ -1,5 +1,8 @@
 package io.groupmembership.node.access.kubernetes;
 
+import java.time.Instant;
+import java.time.DateTimeException;
+import java.time.format.DateTimeFormatter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.node.access.PolicyException;
@@ -30,10 +33,14 @@ final class ApiServer {
     private static final int MOST_BYTES = 1 << 20;
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** A status and JSON; or status 0, and the reason why there is no answer. */
-    record Answer(int status, JsonNode json, String problem) {
+    /**
+     * A status and JSON; or status 0, and the reason why there is no answer.
+     *
+     * @param date when the server answered, by its own clock
+     */
+    record Answer(int status, JsonNode json, Optional<Instant> date, String problem) {
         static Answer none(String problem) {
-            return new Answer(0, JSON.missingNode(), problem);
+            return new Answer(0, JSON.missingNode(), Optional.empty(), problem);
         }
     }
 
@@ -148,9 +155,19 @@ final class ApiServer {
     private Answer answer(HttpResponse<byte[]> response) {
         try {
             JsonNode json = JSON.readTree(response.body());
-            return new Answer(response.statusCode(), json == null ? JSON.missingNode() : json, "");
+            return new Answer(response.statusCode(), json == null ? JSON.missingNode() : json, date(response), "");
         } catch (IOException e) {
             return failed(e);
+        }
+    }
+
+    private static Optional<Instant> date(HttpResponse<?> response) {
+        try {
+            return response.headers()
+                    .firstValue("Date")
+                    .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+        } catch (DateTimeException e) {
+            return Optional.empty();
         }
     }
 }

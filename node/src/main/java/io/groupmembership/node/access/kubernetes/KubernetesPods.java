@@ -1,5 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
+import java.time.Instant;
+import java.util.Optional;
 import io.groupmembership.node.access.Pods;
 import java.net.URI;
 import java.nio.file.Path;
@@ -23,6 +25,9 @@ public final class KubernetesPods implements Pods {
 
     /** How long joins stay unchecked before an unreachable server is tried again. */
     private static final Duration QUIET = Duration.ofMinutes(1);
+
+    /** How far this node's clock may be behind the API server's. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
     /** The syntax of names. Other characters in a path could turn it into a different request. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
@@ -59,11 +64,16 @@ public final class KubernetesPods implements Pods {
     private Look read(ApiServer.Answer answer) {
         answered |= answer.status() != 0;
         return switch (answer.status()) {
-            case 200 -> new Look.Seen(PodReader.read(answer.json()));
+            case 200 -> new Look.Seen(PodReader.read(answer.json(), serverTime(answer.date(), Instant.now())));
             case 404 -> new Look.Gone();
             case 401, 403 -> needed ? unanswered(answer) : new Look.NotAllowed();
             default -> needed || answered || !isSilentForLong() ? unanswered(answer) : silence();
         };
+    }
+
+    /** Without a date from the server, this guesses late, so that a grace period never seems longer than it is. */
+    static Instant serverTime(Optional<Instant> date, Instant ownTime) {
+        return date.orElse(ownTime.plus(CLOCK_SKEW));
     }
 
     private synchronized boolean isSilentForLong() {

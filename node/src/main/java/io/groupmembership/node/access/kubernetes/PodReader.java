@@ -17,7 +17,8 @@ final class PodReader {
 
     private PodReader() {}
 
-    static PodSeen read(JsonNode pod) {
+    /** @param now by the clock of the API server, which also set the end of the grace period */
+    static PodSeen read(JsonNode pod, Instant now) {
         JsonNode metadata = pod.path("metadata");
         JsonNode annotations = metadata.path("annotations");
         JsonNode spec = pod.path("spec");
@@ -37,7 +38,7 @@ final class PodReader {
                 injected,
                 injected && startsAsMember(sidecar, named(status.path("initContainerStatuses"), SIDECAR)),
                 metadata.hasNonNull("deletionTimestamp")
-                        ? OptionalLong.of(time(metadata.path("deletionTimestamp")).getEpochSecond() - Instant.now().getEpochSecond())
+                        ? OptionalLong.of(time(metadata.path("deletionTimestamp")).getEpochSecond() - now.getEpochSecond())
                         : OptionalLong.empty(),
                 spec.path("restartPolicy").asText("Always").equals("Always"),
                 containers,

@@ -12,6 +12,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PodReaderTest {
+    private static final Instant NOW = Instant.parse("2026-01-01T00:01:00Z");
+
     private static final String POD = """
             metadata:
               name: shop-0
@@ -39,7 +41,7 @@ class PodReaderTest {
     private static final long ENDED = Instant.parse("2026-11-22T10:05:00Z").getEpochSecond();
 
     private static PodSeen read(String yaml) throws IOException {
-        return PodReader.read(new YAMLMapper().readTree(yaml));
+        return PodReader.read(new YAMLMapper().readTree(yaml), NOW);
     }
 
     @Test
@@ -103,7 +105,7 @@ class PodReaderTest {
 
     @Test
     void aPodWithHolesHasNothing() throws IOException {
-        PodSeen pod = PodReader.read(new JsonMapper().readTree("{\"metadata\":7,\"spec\":null}"));
+        PodSeen pod = PodReader.read(new JsonMapper().readTree("{\"metadata\":7,\"spec\":null}"), NOW);
 
         assertThat(pod.injected()).isFalse();
         assertThat(pod.containers()).isEmpty();

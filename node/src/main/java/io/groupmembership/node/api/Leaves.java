@@ -1,0 +1,80 @@
+package io.groupmembership.node.api;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.api.LeaveResponse;
+import io.groupmembership.protocol.api.PendingResponse;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Carries out requests to end a membership. */
+@ApplicationScoped
+class Leaves {
+    private final Writes writes;
+    private final Goodbyes goodbyes;
+    private final KeptJoins keptJoins;
+
+    Leaves(Writes writes, Goodbyes goodbyes, KeptJoins keptJoins) {
+        this.writes = writes;
+        this.goodbyes = goodbyes;
+        this.keptJoins = keptJoins;
+    }
+
+    /** Throws a problem, or fails with one. */
+    CompletableFuture<Response> leave(RoutingContext http, GroupKey group, String memberId) {
+        OptionalLong incarnation = Incarnations.parse(http, "incarnation");
+        OptionalLong revoke = Incarnations.parse(http, "revoke");
+        Optional<UUID> instance = QueryParameters.single(http, "instance").map(JoinValidation::instanceParameter);
+        if (incarnation.isPresent() && instance.isPresent()) {
+            throw Problems.invalidParameter("instance", "can't be combined with incarnation");
+        }
+        if (revoke.isPresent() && (incarnation.isPresent() || instance.isPresent())) {
+            throw Problems.invalidParameter("revoke", "can't be combined with incarnation or instance");
+        }
+        Function<Command, CompletableFuture<Result>> propose = command -> writes.propose(
+                http,
+                List.of(group.namespace(), group.name(), "members", memberId),
+                digest -> {
+                    digest.add(incarnation.orElse(0))
+                            .add(instance.map(UUID::toString).orElse(null));
+                    revoke.ifPresent(digest::add);
+                },
+                command);
+        CompletableFuture<Result> result;
+        if (incarnation.isPresent()) {
+            result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong())
+                    .thenCompose(propose);
+        } else if (revoke.isPresent()) {
+            result = goodbyes.revoking(http, group, memberId, revoke.getAsLong())
+                    .thenCompose(propose);
+        } else {
+            Command command = instance.<Command>map(one -> new Command.Withdraw(group, memberId, one))
+                    .orElseGet(() -> new Command.Leave(group, memberId, OptionalLong.empty()));
+            result = propose.apply(command).thenCompose(left -> keptJoins.forget(group, memberId, left));
+        }
+        return result.thenApply(done -> response(group, memberId, done));
+    }
+
+    private static Response response(GroupKey group, String memberId, Result result) {
+        return switch (result) {
+            case Result.Done _ -> Response.noContent().build();
+            case Result.Revoked(long incarnation) ->
+                Response.status(202)
+                        .entity(new PendingResponse(group.namespace(), group.name(), memberId, incarnation))
+                        .build();
+            case Result.Left(long incarnation, long view) ->
+                Response.ok(new LeaveResponse(group.namespace(), group.name(), memberId, incarnation, view))
+                        .build();
+            case Result.Refused refused -> throw Refusals.problem(refused);
+            default -> throw new IllegalStateException("unexpected result of a leave: " + result);
+        };
+    }
+}
