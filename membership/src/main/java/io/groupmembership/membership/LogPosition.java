@@ -1,8 +1,8 @@
 package io.groupmembership.membership;
 
-import java.util.OptionalInt;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The position of a node's log, sent to another node that has to serve a read.
@@ -32,7 +32,9 @@ public record LogPosition(List<String> voters, long term, long commitIndex, Form
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
         // nodes that know only level 2 read this, and nothing after it
         out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
-        return out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).toByteArray();
+        return out.putSize(formats.known())
+                .putSize(formats.heldAt().orElse(NOT_HELD))
+                .toByteArray();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.groupmembership.membership;
 
-import org.jspecify.annotations.Nullable;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.protocol.Limits;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The rules for joining a group, and for the end of a membership. */
 class MemberRules {
@@ -69,11 +69,13 @@ class MemberRules {
                 ? tables.removals().find(group.key(), spec.memberId(), spec.instance())
                 : Optional.empty();
         if (ended.isPresent()) {
-            return Optional.of(new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation()));
+            return Optional.of(
+                    new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation()));
         }
         if (current == null) {
             return group.members().size() >= group.policy().maxMembers()
-                    ? Optional.of(new Result.Refused(Refusal.GROUP_FULL, group.policy().maxMembers()))
+                    ? Optional.of(new Result.Refused(
+                            Refusal.GROUP_FULL, group.policy().maxMembers()))
                     : Optional.empty();
         }
         if (isSuccessor(spec, current)) {

@@ -226,6 +226,22 @@ public final class MembershipState {
     }
 
     /**
+     * The longest lease that a member may hold, which may be from a policy that was shortened since. Takes time
+     * proportional to the number of members.
+     */
+    public long longestHeldLeaseMillis() {
+        long longest = longestLeaseMillis();
+        for (GroupState group : tables.groups().all()) {
+            for (Member member : group.members().inOrder()) {
+                if (member.hasLease()) {
+                    longest = Math.max(longest, member.longestLeaseMillis());
+                }
+            }
+        }
+        return longest;
+    }
+
+    /**
      * Whether the cluster has begun anew, by a restore or a forced recovery, and no member with a lease has joined
      * since. Then members of the earlier cluster may still hold leases that this state knows nothing of. So a node
      * admits no member with a lease until it has run for {@link #longestLeaseMillis}. Takes time proportional to the

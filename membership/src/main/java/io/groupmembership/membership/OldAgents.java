@@ -1,8 +1,8 @@
 package io.groupmembership.membership;
 
-import java.util.Optional;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Decides on the request of an old agent to give up the lead. Such a request names no token, so it may belong to an

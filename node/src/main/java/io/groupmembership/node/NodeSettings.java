@@ -1,12 +1,12 @@
 package io.groupmembership.node;
 
-import java.util.OptionalInt;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The settings of a node, as {@code -Dgm.name=value} or {@code GM_NAME=value}. */
 @ConfigMapping(prefix = "gm")

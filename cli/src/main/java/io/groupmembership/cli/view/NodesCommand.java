@@ -1,7 +1,5 @@
 package io.groupmembership.cli.view;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
@@ -13,6 +11,8 @@ import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.api.MonitoredMembers;
 import io.groupmembership.protocol.api.Nodes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -84,7 +84,8 @@ public final class NodesCommand implements Callable<Integer> {
         if (node.knownFormatLevel() == null) {
             return "no answer";
         }
-        return "knows " + node.knownFormatLevel() + (node.maxFormatLevel() == null ? "" : ", holds at " + node.maxFormatLevel());
+        return "knows " + node.knownFormatLevel()
+                + (node.maxFormatLevel() == null ? "" : ", holds at " + node.maxFormatLevel());
     }
 
     private static Table members(MonitoredMembers monitored) {

@@ -111,11 +111,15 @@ final class FieldDescriptions {
                             "role", "leader or follower; or candidate, if that is how the answering node sees itself",
                             "live", "whether the node takes part in monitoring",
                             "members", "how many members it monitors",
-                            "knownFormatLevel", "the highest format level that its release knows; absent if it did not answer",
-                            "maxFormatLevel", "the format level at which it holds the cluster; absent if it holds none")),
+                            "knownFormatLevel",
+                                    "the highest format level that its release knows; absent if it did not answer",
+                            "maxFormatLevel",
+                                    "the format level at which it holds the cluster; absent if it holds none")),
             Map.entry(
                     "Nodes",
-                    Map.of("formatLevel", "the level of the formats in the cluster's log, which every node must know; it never falls")),
+                    Map.of(
+                            "formatLevel",
+                            "the level of the formats in the cluster's log, which every node must know; it never falls")),
             Map.entry(
                     "EvidenceRequest",
                     Map.of("by", "who reports it, as shown in the record of the removal", "members", "at most 1,000")),

@@ -80,7 +80,9 @@ class Goodbyes {
         return reads.readLatest(state -> state.member(group, memberId)).thenCompose(found -> {
             Optional<Member> pod = found.filter(member -> member.incarnation() == incarnation
                     && PodRun.ofMember(member.spec().metadata()).isPresent());
-            return pod.isEmpty() ? CompletableFuture.completedFuture(new Finding.Unchecked()) : lookTwice(group, pod.get());
+            return pod.isEmpty()
+                    ? CompletableFuture.completedFuture(new Finding.Unchecked())
+                    : lookTwice(group, pod.get());
         });
     }
 

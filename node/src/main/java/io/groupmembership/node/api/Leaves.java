@@ -53,8 +53,8 @@ class Leaves {
             result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong())
                     .thenCompose(propose);
         } else if (revoke.isPresent()) {
-            result = goodbyes.revoking(http, group, memberId, revoke.getAsLong())
-                    .thenCompose(propose);
+            result =
+                    goodbyes.revoking(http, group, memberId, revoke.getAsLong()).thenCompose(propose);
         } else {
             Command command = instance.<Command>map(one -> new Command.Withdraw(group, memberId, one))
                     .orElseGet(() -> new Command.Leave(group, memberId, OptionalLong.empty()));

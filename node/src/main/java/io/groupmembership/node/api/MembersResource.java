@@ -26,10 +26,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -75,6 +72,8 @@ public class MembersResource {
 
     private final Leaves leaves;
 
+    private final EarlierLeases earlierLeases;
+
     MembersResource(
             Writes writes,
             MemberKeys keys,
@@ -83,7 +82,9 @@ public class MembersResource {
             PodRuns runs,
             RepeatedJoins repeatedJoins,
             Amendments amendments,
-            Leaves leaves) {
+            Leaves leaves,
+            EarlierLeases earlierLeases) {
+        this.earlierLeases = earlierLeases;
         this.leaves = leaves;
         this.amendments = amendments;
         this.repeatedJoins = repeatedJoins;
@@ -145,6 +146,7 @@ public class MembersResource {
             RoutingContext http, GroupKey group, List<String> resource, List<Joiner> joiners, SortedSet<String> kept) {
         return joinGuard
                 .admit(http, group, joiners)
+                .thenCompose(_ -> earlierLeases.admit(joiners))
                 .thenCompose(_ -> runs.bind(group, joiners))
                 .thenCompose(bound -> repeatedJoins.orJoin(
                         group,
@@ -328,7 +330,9 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         String id = ResourceNames.memberId(memberId);
-        return amendments.amend(http, group, id).thenApply(amended -> Response.ok(amended).build());
+        return amendments
+                .amend(http, group, id)
+                .thenApply(amended -> Response.ok(amended).build());
     }
 
     private static void addTo(RequestDigest digest, Joiner joiner) {

@@ -1,13 +1,7 @@
 package io.groupmembership.node.api;
 
-import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
-import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MembershipState;
@@ -26,9 +20,15 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
@@ -58,23 +58,26 @@ public class NodesResource {
     @Operation(
             operationId = "getNodes",
             summary = "The nodes of the cluster",
-            description = "The cluster's committed state, the leader as the answering node sees it, and the format levels"
-                    + " that each node reports.")
+            description =
+                    "The cluster's committed state, the leader as the answering node sees it, and the format levels"
+                            + " that each node reports.")
     @APIResponse(
             responseCode = "200",
             description = "The nodes",
             content = @Content(schema = @Schema(implementation = Nodes.class)))
     public CompletionStage<Nodes> nodes(@Context RoutingContext http) {
-        return reads.read(http, state -> new Committed(state.nodes(), state.level())).thenCompose(committed -> {
-            Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.formatSupport(ANSWER_LIMIT);
-            // nodes that are down would delay every response
-            return CompletableFuture.allOf(committed.nodes().stream()
-                            .filter(NodeRecord::live)
-                            .map(node -> answers.get(node.nodeId()))
-                            .filter(Objects::nonNull)
-                            .toArray(CompletableFuture[]::new))
-                    .thenApply(_ -> nodes(committed, replica.status(), answers));
-        });
+        return reads.read(http, state -> new Committed(state.nodes(), state.level()))
+                .thenCompose(committed -> {
+                    Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
+                            replica.formatSupport(ANSWER_LIMIT);
+                    // nodes that are down would delay every response
+                    return CompletableFuture.allOf(committed.nodes().stream()
+                                    .filter(NodeRecord::live)
+                                    .map(node -> answers.get(node.nodeId()))
+                                    .filter(Objects::nonNull)
+                                    .toArray(CompletableFuture[]::new))
+                            .thenApply(_ -> nodes(committed, replica.status(), answers));
+                });
     }
 
     private record Committed(List<NodeRecord> nodes, FormatLevel level) {}
@@ -114,7 +117,10 @@ public class NodesResource {
                 node.live(),
                 node.members(),
                 formats.map(FormatSupport::known).orElse(null),
-                formats.map(FormatSupport::heldAt).filter(OptionalInt::isPresent).map(OptionalInt::getAsInt).orElse(null));
+                formats.map(FormatSupport::heldAt)
+                        .filter(OptionalInt::isPresent)
+                        .map(OptionalInt::getAsInt)
+                        .orElse(null));
     }
 
     private static String role(String nodeId, RaftStatus status) {

@@ -1,6 +1,5 @@
 package io.groupmembership.node.api;
 
-import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.Evidence;
@@ -20,7 +19,6 @@ import io.groupmembership.node.access.Pods.Look;
 import io.groupmembership.node.access.SelfRule;
 import io.groupmembership.node.raft.Replica;
 import io.groupmembership.protocol.PodRun;
-import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,8 +28,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api;
 
-import java.time.Duration;
 import io.groupmembership.protocol.api.Problem;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,9 @@
 package io.groupmembership.node.api;
 
-import java.util.Optional;
-import io.groupmembership.membership.FormatLevel;
-import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
@@ -13,6 +12,7 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft;
 
-import java.time.Duration;
 import io.groupmembership.membership.LogPosition;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftPeer;

@@ -138,7 +138,11 @@ final class DivisionView {
         long commitIndex = division.getRaftLog().getLastCommittedIndex();
         // if the term has changed, the node may have led only in the previous one
         boolean sameTerm = info.getCurrentTerm() == term;
-        return new LogPosition(voters, term, leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING, MembershipStateMachine.formatSupportOf(division));
+        return new LogPosition(
+                voters,
+                term,
+                leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING,
+                MembershipStateMachine.formatSupportOf(division));
     }
 
     /**

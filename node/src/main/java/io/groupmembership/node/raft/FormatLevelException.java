@@ -25,7 +25,9 @@ public final class FormatLevelException extends RuntimeException {
 
     static FormatLevelException silent(String nodeId, FormatLevel needed) {
         return new FormatLevelException(
-                needed, nodeId + " does not answer, and all nodes must agree to a new level: start it, or remove it", true);
+                needed,
+                nodeId + " does not answer, and all nodes must agree to a new level: start it, or remove it",
+                true);
     }
 
     /** Whether the node did not answer; it may allow the level. */

@@ -1,9 +1,9 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.CorruptDataException;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EntryCodec;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.PeerMessage;
 import io.groupmembership.membership.Result;
@@ -98,7 +98,13 @@ final class MembershipStateMachine extends BaseStateMachine {
         void configurationHas(int peers);
     }
 
-    MembershipStateMachine(UUID clusterId, String nodeId, StateHolder holder, FormatSupport formats, Events events, LongSupplier clockMillis) {
+    MembershipStateMachine(
+            UUID clusterId,
+            String nodeId,
+            StateHolder holder,
+            FormatSupport formats,
+            Events events,
+            LongSupplier clockMillis) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.holder = holder;

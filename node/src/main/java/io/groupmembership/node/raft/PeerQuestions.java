@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft;
 
-import java.time.Duration;
 import io.groupmembership.membership.CorruptDataException;
 import io.groupmembership.membership.LogPosition;
 import io.groupmembership.protocol.tls.ReloadingTls;
@@ -8,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +210,8 @@ final class PeerQuestions implements AutoCloseable {
             synchronized (this) {
                 silenceNanos = silenceNanos(nowNanos);
                 late = waiting.stream()
-                        .filter(one -> silenceNanos > one.limitNanos() && !one.answer().isDone())
+                        .filter(one ->
+                                silenceNanos > one.limitNanos() && !one.answer().isDone())
                         .toList();
             }
             late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));

@@ -1,10 +1,10 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.EntryCodec;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.PeerMessage;
 import io.groupmembership.membership.Request;
@@ -115,7 +115,7 @@ public final class RaftNode implements Replica {
 
     /** @param tls TLS for the connections to other nodes; plain text if empty */
     public RaftNode(NodeIdentity identity, NodeSettings settings, Optional<ReloadingTls> tls, ProcessEnd processEnd) {
-        this(identity, settings, tls, processEnd, MembershipState::longestLeaseMillis);
+        this(identity, settings, tls, processEnd, MembershipState::longestHeldLeaseMillis);
     }
 
     /** @param longestLease in milliseconds; a survivor waits until it has expired */
@@ -266,10 +266,19 @@ public final class RaftNode implements Replica {
         LOG.info("waiting {} ms for the longest lease to expire before this cluster continues", leaseMillis);
         return CompletableFuture.runAsync(
                         () -> {}, CompletableFuture.delayedExecutor(leaseMillis, TimeUnit.MILLISECONDS))
-                .thenCompose(_ -> commit.submit(new Request(
-                        Optional.empty(), new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true))))
+                .thenCompose(_ -> commit.submit(new Request(Optional.empty(), recoverCommand(own))))
                 .thenCompose(_ -> commit.barrier())
                 .thenAccept(_ -> epochReached = true);
+    }
+
+    /** The survivor is the only node, so only its own hold counts. */
+    private Command recoverCommand(Recovery own) {
+        if (formats.allows(FormatLevel.TOKENS)
+                || holder.read(MembershipState::level).includes(FormatLevel.TOKENS)) {
+            return new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true);
+        }
+        // the older form renews no tokens; if no join counts as proven, all members join again and get new ones
+        return new Command.Recover(own.recoveryEpoch(), 0, false);
     }
 
     private final class Events implements MembershipStateMachine.Events {

@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft;
 
-import java.time.Duration;
-import java.util.Map;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.MembershipState;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

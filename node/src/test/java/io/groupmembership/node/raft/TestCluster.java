@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft;
 
-import java.util.OptionalInt;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +84,10 @@ public final class TestCluster implements AutoCloseable {
     RaftNode start(String nodeId, OptionalInt maxFormatLevel) {
         NodeIdentity identity = NodeIdentity.load(nodeId, directory.resolve("cluster.json"), directory.resolve(nodeId));
         RaftNode node = new RaftNode(
-                identity, new Settings(nodeId, directory, electionTimeout, maxFormatLevel), tls.apply(nodeId), (code, line) -> {
+                identity,
+                new Settings(nodeId, directory, electionTimeout, maxFormatLevel),
+                tls.apply(nodeId),
+                (code, line) -> {
                     ends.add(nodeId + ": " + line);
                     throw new IllegalStateException("ended with " + code + ": " + line);
                 });
@@ -173,7 +176,8 @@ public final class TestCluster implements AutoCloseable {
         return new Settings(identity.self().nodeId(), directory, Duration.ofMillis(300), maxFormatLevel);
     }
 
-    private record Settings(String nodeId, Path directory, Duration electionTimeout, OptionalInt maxFormatLevel) implements NodeSettings {
+    private record Settings(String nodeId, Path directory, Duration electionTimeout, OptionalInt maxFormatLevel)
+            implements NodeSettings {
         @Override
         public Optional<Path> clusterFile() {
             return Optional.of(directory.resolve("cluster.json"));

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param formatLevel the level of the formats in the cluster's log, which every node must know; null from a node of an
  *     older version
  */
-public record Nodes(@Nullable String leader, long term, List<Node> nodes, @Nullable Integer formatLevel) {
+public record Nodes(
+        @Nullable String leader,
+        long term,
+        List<Node> nodes,
+        @Nullable Integer formatLevel) {
     /** Without a format level. */
     public Nodes(@Nullable String leader, long term, List<Node> nodes) {
         this(leader, term, nodes, null);
@@ -26,8 +30,15 @@ public record Nodes(@Nullable String leader, long term, List<Node> nodes, @Nulla
      * @param maxFormatLevel the level at which it holds the cluster; null if it holds none, or did not answer
      */
     public record Node(
-            String nodeId, String address, String udp, String hashKey, String role, boolean live, int members,
-            @Nullable Integer knownFormatLevel, @Nullable Integer maxFormatLevel) {
+            String nodeId,
+            String address,
+            String udp,
+            String hashKey,
+            String role,
+            boolean live,
+            int members,
+            @Nullable Integer knownFormatLevel,
+            @Nullable Integer maxFormatLevel) {
         /** Without format levels. */
         public Node(String nodeId, String address, String udp, String hashKey, String role, boolean live, int members) {
             this(nodeId, address, udp, hashKey, role, live, members, null, null);

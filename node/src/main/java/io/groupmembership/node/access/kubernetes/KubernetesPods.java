@@ -1,11 +1,11 @@
 package io.groupmembership.node.access.kubernetes;
 
-import java.time.Instant;
-import java.util.Optional;
 import io.groupmembership.node.access.Pods;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

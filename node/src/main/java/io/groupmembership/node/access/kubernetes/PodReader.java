@@ -1,6 +1,5 @@
 package io.groupmembership.node.access.kubernetes;
 
-import java.util.OptionalLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.pod.PodSeen;
 import io.groupmembership.protocol.PodRun;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Reads a pod from the API server's JSON. Fields of the wrong type count as missing. */
 final class PodReader {
@@ -38,7 +38,8 @@ final class PodReader {
                 injected,
                 injected && startsAsMember(sidecar, named(status.path("initContainerStatuses"), SIDECAR)),
                 metadata.hasNonNull("deletionTimestamp")
-                        ? OptionalLong.of(time(metadata.path("deletionTimestamp")).getEpochSecond() - now.getEpochSecond())
+                        ? OptionalLong.of(
+                                time(metadata.path("deletionTimestamp")).getEpochSecond() - now.getEpochSecond())
                         : OptionalLong.empty(),
                 spec.path("restartPolicy").asText("Always").equals("Always"),
                 containers,
