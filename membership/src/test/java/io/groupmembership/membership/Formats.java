@@ -121,6 +121,22 @@ final class Formats {
         return state;
     }
 
+    /** What came with format level 3; it continues after {@link #entryWithAmendments}. */
+    static Entry entryWithTokens() {
+        GroupKey group = new GroupKey("default", "payments");
+        List<Command> commands = List.of(
+                new Command.Amend(group, "pod-4", OptionalLong.of(6), List.of(new Command.Amendment.GivesUp(7))),
+                new Command.Recover(1, 7, true),
+                new Command.Recover(1, 1L << 40, false));
+        return new Entry("node-2", 1_700_000_001_000L, new Batch(-9, 1, 1, requests(commands, 400)));
+    }
+
+    static MembershipState stateWithTokens() {
+        MembershipState state = stateWithAmendments();
+        List<Result> ignored = state.apply(entryWithTokens(), 8, EventSink.NONE);
+        return state;
+    }
+
     static List<Result> resultsWithAmendments() {
         return List.of(new Result.Amended(7, 1L << 40, new Leading(true, false, 1L << 41)));
     }

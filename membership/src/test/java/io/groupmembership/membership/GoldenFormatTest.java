@@ -93,6 +93,20 @@ class GoldenFormatTest {
     }
 
     @Test
+    void anEntryWithTokensHasItsBytes() throws IOException {
+        String golden = golden("entry-tokens-v1.hex");
+        assertThat(hex(TestCluster.bytes(Formats.entryWithTokens()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithTokens());
+    }
+
+    @Test
+    void aSnapshotWithTokensHasTheBytesOfVersionFour() throws IOException {
+        String golden = golden("snapshot-v4.hex");
+        assertThat(hex(TestCluster.snapshot(Formats.stateWithTokens()))).isEqualTo(golden);
+        assertThat(Facts.of(TestCluster.restore(bytes(golden)))).isEqualTo(Facts.of(Formats.stateWithTokens()));
+    }
+
+    @Test
     void aSnapshotHasTheBytesOfVersionTwo() throws IOException {
         assertThat(hex(TestCluster.snapshot(Formats.stateWithLeases()))).isEqualTo(golden("snapshot-v2.hex"));
     }

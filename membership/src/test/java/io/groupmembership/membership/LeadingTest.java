@@ -58,6 +58,23 @@ class LeadingTest {
     }
 
     @Test
+    void aLateRequestToGiveUpAnEarlierTokenLeavesThePresentOneAlone() {
+        long first = cluster.in(PAYMENTS, agent("a", 1));
+        long second = cluster.in(PAYMENTS, agent("b", 1));
+        amend("a", new Amendment.Drained(true), new Amendment.GivesUp(first));
+        assertThat(leader()).isEqualTo("b");
+        long again = amend("a", new Amendment.Drained(false), new Amendment.Leads(true))
+                .leading()
+                .order();
+        amend("b", new Amendment.GivesUp(second), new Amendment.Leads(true));
+        long view = cluster.view(PAYMENTS);
+
+        assertThat(amend("a", new Amendment.GivesUp(first)))
+                .isEqualTo(new Amended(first, view, new Leading(false, false, again)));
+        assertThat(leader()).isEqualTo("a");
+    }
+
+    @Test
     void aLeaderThatIsNoLongerDrainedBeforeItsAgentHeardOfItLeadsOnUnderTheSameNumber() {
         cluster.in(PAYMENTS, agent("a", 1));
         cluster.in(PAYMENTS, agent("b", 1));
@@ -181,7 +198,10 @@ class LeadingTest {
                         ? Optional.empty()
                         : state.living(group.group(), before.incarnation());
                 if (former.filter(member -> member.spec().mode() == HeartbeatMode.UDP
-                                && !givesBack(entry.batch().requests(), member))
+                                && !givesBack(
+                                        entry.batch().requests(),
+                                        member,
+                                        Objects.requireNonNull(before).order()))
                         .isPresent()) {
                     return Optional.of(before + " has not given the lead back at " + entry);
                 }
@@ -191,11 +211,12 @@ class LeadingTest {
         return Optional.empty();
     }
 
-    private static boolean givesBack(List<Request> requests, Member member) {
+    private static boolean givesBack(List<Request> requests, Member member, long token) {
         return requests.stream()
                 .anyMatch(request -> request.command() instanceof Command.Amend amend
                         && amend.memberId().equals(member.memberId())
-                        && amend.amendments().contains(new Amendment.Leads(false)));
+                        && (amend.amendments().contains(new Amendment.Leads(false))
+                                || amend.amendments().contains(new Amendment.GivesUp(token))));
     }
 
     @Test

@@ -2,10 +2,13 @@ package io.groupmembership.membership;
 
 import static io.groupmembership.membership.TestCluster.PAYMENTS;
 import static io.groupmembership.membership.TestCluster.agent;
+import static io.groupmembership.membership.TestCluster.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Result.Done;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** One survivor goes on: what it gives out from then on, the lost majority can never have given out. */
@@ -16,7 +19,7 @@ class RecoveryTest {
     private final TestCluster cluster = TestCluster.withNodes(3);
 
     @Test
-    void membersStayAndEveryNumberIsLargerThanAnyFromBefore() {
+    void inTheOlderFormMembersStayAndEveryNumberIsLargerThanAnyFromBefore() {
         long before = cluster.in(PAYMENTS, agent("a", 1));
         cluster.apply(new Command.KvPut("default/x", new byte[1], new KvCondition.Always()));
 
@@ -110,6 +113,80 @@ class RecoveryTest {
         assertThat(cluster.state().recoveryEpoch()).isEqualTo(2);
         assertThat(TestCluster.restore(state).recoveryEpoch()).isEqualTo(2);
         assertThat(TestCluster.restore(state).lastIncarnation()).isEqualTo(later);
+    }
+
+    @Test
+    void theNextLeaderHasALargerTokenThanOneThatOnlyTheLostNodesKnew() {
+        TestCluster lost = TestCluster.withNodes(3);
+        for (TestCluster both : List.of(cluster, lost)) {
+            both.joins(PAYMENTS, agent("a", 1), agent("b", 1));
+        }
+        lost.apply(new Command.Amend(PAYMENTS, "a", OptionalLong.empty(), List.of(new Command.Amendment.Leads(false))));
+        long lostToken = lost.state().leader(PAYMENTS).orElseThrow().leadOrder();
+
+        cluster.apply(new Command.Recover(1, cluster.state().lastIncarnation(), true));
+
+        assertThat(cluster.ids(PAYMENTS)).isEmpty();
+        assertThat(cluster.state().removal(PAYMENTS, "a").orElseThrow().reason())
+                .isEqualTo(LeaveReason.EVICTED);
+        cluster.in(PAYMENTS, agent("a", 2));
+        assertThat(cluster.state().leader(PAYMENTS).orElseThrow().leadOrder()).isGreaterThan(lostToken);
+    }
+
+    @Test
+    void membersWithoutALeaseStayAndGetNewTokensInTheSameSequence() {
+        cluster.joins(PAYMENTS, plain("a", "h:1"), plain("b", "h:2"), plain("c", "h:3"));
+        drain("a", true);
+        drain("a", false);
+        drain("c", true);
+
+        cluster.apply(new Command.Recover(1, cluster.state().lastIncarnation(), true));
+
+        assertThat(cluster.ids(PAYMENTS)).containsExactly("a", "b", "c");
+        assertThat(cluster.member(PAYMENTS, "b").leadOrder())
+                .isGreaterThan(EPOCH_1)
+                .isLessThan(cluster.member(PAYMENTS, "a").leadOrder());
+        assertThat(cluster.member(PAYMENTS, "c").leadOrder()).isEqualTo(Leading.NEVER);
+        assertThat(cluster.state().leader(PAYMENTS).orElseThrow().memberId()).isEqualTo("b");
+    }
+
+    @Test
+    void aRepeatedJoinDoesNotBringBackAMemberThatTheRecoveryRemoved() {
+        Command join = TestCluster.joinCommand(PAYMENTS, agent("a", 1));
+        cluster.applyKeyed(1, 1, join);
+
+        cluster.apply(new Command.Recover(1, cluster.state().lastIncarnation(), true));
+
+        assertThat(((Result.Joins) cluster.applyKeyed(1, 1, join)).results())
+                .singleElement()
+                .isInstanceOf(Result.Refused.class);
+    }
+
+    @Test
+    void earlierLeasesMayExistUntilAMemberWithALeaseHasJoined() {
+        assertThat(cluster.state().mayHaveEarlierLeases()).isFalse();
+        cluster.apply(new Command.Recover(1, 0, true));
+        cluster.in(PAYMENTS, plain("a", "h:1"));
+        assertThat(cluster.state().mayHaveEarlierLeases()).isTrue();
+
+        cluster.in(PAYMENTS, agent("b", 1));
+
+        assertThat(cluster.state().mayHaveEarlierLeases()).isFalse();
+    }
+
+    @Test
+    void aMemberMayHoldALongerLeaseThanItsPolicyGrantsNow() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, new GroupPolicy(20_000, 3, 10)));
+        cluster.in(PAYMENTS, agent("a", 1));
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT));
+
+        assertThat(cluster.state().longestLeaseMillis()).isEqualTo(15_000);
+        assertThat(cluster.state().longestHeldLeaseMillis()).isEqualTo(60_000);
+    }
+
+    private void drain(String memberId, boolean drained) {
+        cluster.apply(new Command.Amend(
+                PAYMENTS, memberId, OptionalLong.empty(), List.of(new Command.Amendment.Drained(drained))));
     }
 
     private Result recover(long epoch, long provenIncarnation) {

@@ -187,10 +187,13 @@ record Schedule(List<Entry> entries) {
             for (int left = random.nextInt(2); left >= 0; left--) {
                 boolean yes = random.nextBoolean();
                 amendments.add(
-                        switch (random.nextInt(4)) {
+                        switch (random.nextInt(5)) {
                             case 0 -> new Command.Amendment.Drained(yes);
                             case 1 -> new Command.Amendment.Ready(yes);
                             case 2 -> new Command.Amendment.Leads(yes);
+                            case 3 ->
+                                new Command.Amendment.GivesUp(
+                                        member(group, id).map(Member::leadOrder).orElse(7L) + (yes ? 0 : 1));
                             default -> new Command.Amendment.Described(yes ? Map.of("zone", "eu-2") : Map.of());
                         });
             }

@@ -35,6 +35,9 @@ class StartFailureTest {
         "gm.queue-capacity, 0",
         "gm.queue-capacity, many",
         "gm.snapshot-entries, -5",
+        "gm.max-format-level, 0",
+        "gm.max-format-level, 22",
+        "gm.max-format-level, latest",
         "gm.max-watchers, 0"
     })
     void aWrongSettingIsNamedOnOneLine(String name, String value) {

@@ -7,12 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
+import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,13 @@ class BackupIT {
         }
         assertThat(group.join(cluster.apis().getFirst(), "m-1", "127.0.0.1:9", "tcp"))
                 .isGreaterThan(EPOCH_1);
+        Map<String, Object> withLease = Group.joiner("agent", "127.0.0.1:9", "udp");
+        withLease.put("instance", UUID.randomUUID().toString());
+        Answer tooEarly = cluster.apis().getFirst().post(group.members(), withLease);
+        assertThat(tooEarly.status())
+                .as("the old cluster's leases last for minutes")
+                .isEqualTo(503);
+        assertThat(tooEarly.text()).contains("may still hold leases");
 
         cluster.killAll();
         cluster.startAll();

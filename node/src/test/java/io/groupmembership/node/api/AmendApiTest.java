@@ -10,7 +10,10 @@ import static org.hamcrest.Matchers.nullValue;
 
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import io.restassured.RestAssured;
 import io.restassured.response.ValidatableResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,10 @@ class AmendApiTest {
             value = {
                 "{}                          | 400 | drained",
                 "{\"drained\":\"yes\"}       | 400 | drained",
+                "{\"token\":1}               | 400 | token",
+                "{\"lead\":true,\"token\":1}   | 400 | token",
+                "{\"lead\":false,\"token\":0}  | 400 | token",
+                "{\"lead\":false,\"token\":\"1\"} | 400 | token",
                 "{\"drain\":true}            | 400 | drain",
                 "{\"metadata\":{\"a b\":\"\"}} | 400 | metadata",
             })
@@ -100,5 +107,60 @@ class AmendApiTest {
         int a = join("a", "");
         amend("a?incarnation=" + (a + 1), "{\"drained\":true}").statusCode(409).body("incarnation", equalTo(a));
         amend("b", "{\"drained\":true}").statusCode(404);
+    }
+
+    private int joinWithAgent(String memberId) {
+        return join(memberId, ",\"heartbeat\":\"udp\",\"instance\":\"" + UUID.randomUUID() + "\"");
+    }
+
+    @Test
+    void aRequestGivesUpOnlyTheTokenThatItNames() {
+        int a = joinWithAgent("a");
+        String giveUp = "{\"lead\":false,\"token\":" + a + "}";
+
+        amend("a?incarnation=" + a, giveUp).statusCode(200).body("leadOrder", equalTo(0));
+        int next = amend("a", "{\"lead\":true}").extract().path("leadOrder");
+
+        amend("a?incarnation=" + a, giveUp).statusCode(200).body("leadOrder", equalTo(next));
+        given().get(path).then().body("leader", equalTo("a"));
+    }
+
+    @Test
+    void aRepetitionWithoutTheTokenUnderTheSameKeyIsTheSameRequest() throws IOException {
+        int a = joinWithAgent("a");
+
+        assertThat(asAgent(a, "{\"lead\":false,\"token\":" + a + "}", "Idempotency-Key: k"))
+                .startsWith("HTTP/1.1 200");
+        amend("a", "{\"lead\":true}").statusCode(200);
+
+        assertThat(asAgent(a, "{\"lead\":false}", "Idempotency-Key: k")).startsWith("HTTP/1.1 200");
+        given().get(path).then().body("leader", equalTo("a"));
+    }
+
+    @Test
+    void onlyARequestWithoutTokenKeyAndUserAgentWaitsForTheLease() throws IOException {
+        int a = joinWithAgent("a");
+        assertThat(asAgent(a, "{\"lead\":false}", ""))
+                .startsWith("HTTP/1.1 200")
+                .contains("\"leadOrder\":" + a);
+        amend("a", "{\"drained\":true}").statusCode(200);
+
+        assertThat(asAgent(a, "{\"lead\":false}", ""))
+                .startsWith("HTTP/1.1 503")
+                .containsIgnoringCase("Retry-After: ");
+        given().get(path).then().body("leader", equalTo("a"));
+
+        assertThat(asAgent(a, "{\"lead\":false}", "Idempotency-Key: k"))
+                .startsWith("HTTP/1.1 200")
+                .contains("\"leadOrder\":0");
+    }
+
+    /** Without a User-Agent. */
+    private String asAgent(int incarnation, String body, String header) throws IOException {
+        return RawHttp.exchange(
+                RestAssured.port,
+                "POST " + path + "/members/a?incarnation=" + incarnation + " HTTP/1.1\nContent-Type: application/json\n"
+                        + "Content-Length: " + body.length() + "\n" + header,
+                body.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -105,6 +105,9 @@ class DescriptionApiTest {
                 .then()
                 .body("components.schemas.JoinRequest.required", hasItems("memberId", "address"))
                 .body("components.schemas.JoinRequest.properties.instance.description", containsString("UUID"))
+                .body("components.schemas.AmendRequest.properties.token.description", containsString("gives up"))
+                .body("components.schemas.Nodes.properties.formatLevel.description", containsString("never falls"))
+                .body("components.schemas.Node.properties.maxFormatLevel.description", containsString("holds"))
                 .body("components.schemas.Problem.properties.field.description", containsString("invalid"))
                 .body("components.schemas.Change.properties.left.description", containsString("reason"))
                 .body("components.schemas.Silent.properties.missed.description", containsString("in a row"));

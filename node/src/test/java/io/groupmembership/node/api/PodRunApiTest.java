@@ -11,12 +11,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
+import io.groupmembership.node.access.kubernetes.FakeApiServer;
 import io.groupmembership.node.raft.Replica;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
 import io.restassured.specification.RequestSpecification;
 import jakarta.inject.Inject;
+import java.time.Instant;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
@@ -112,8 +114,55 @@ class PodRunApiTest {
         leave(incarnation).statusCode(425).body("detail", containsString("is still running"));
         assertThat(member().revocation()).isNull();
 
-        kubernetesHas(FIRST, "labels: {groupmembership.io/group: payments}, deletionTimestamp: '2026-01-01T00:00:00Z'");
+        kubernetesDeletesIn(300);
         leave(incarnation).statusCode(200);
+    }
+
+    @Test
+    void aGoodbyeAtTheEndOfTheGracePeriodOnlyRevokes() {
+        long incarnation = runAndJoin();
+
+        kubernetesDeletesIn(1);
+
+        leave(incarnation).statusCode(202);
+        assertThat(member().revocation()).isNotNull();
+    }
+
+    @Test
+    void theGoodbyeOfAPodThatIsGoneOnlyRevokes() {
+        long incarnation = runAndJoin();
+
+        apiServer().delete(podUrl()).then().statusCode(200);
+
+        leave(incarnation).statusCode(202);
+        assertThat(member().revocation()).isNotNull();
+    }
+
+    @Test
+    void anAgentThatAsksToBeRevokedLeavesAtOnceOnlyIfItsApplicationHasEnded() {
+        long incarnation = runAndJoin();
+
+        revoke(incarnation).statusCode(202);
+        assertThat(member().revocation()).isNotNull();
+
+        kubernetesDeletesIn(300);
+        revoke(incarnation).statusCode(200);
+        removal().body("reason", equalTo("left"));
+    }
+
+    @Test
+    void anAgentIsRevokedEvenIfTheApiServerDoesNotAnswer() {
+        long incarnation = runAndJoin();
+
+        put(FakeApiServer.UNANSWERED);
+
+        leave(incarnation).statusCode(503);
+        revoke(incarnation).statusCode(202);
+    }
+
+    private long runAndJoin() {
+        kubernetesHas(FIRST);
+        return join(agent).statusCode(201).extract().jsonPath().getLong("incarnation");
     }
 
     @Test
@@ -165,6 +214,12 @@ class PodRunApiTest {
                 .then();
     }
 
+    private ValidatableResponse revoke(long incarnation) {
+        return as("x." + pod + ".x")
+                .delete(GROUP + "/members/" + pod + "?revoke=" + incarnation)
+                .then();
+    }
+
     private ValidatableResponse look(long incarnation) {
         return as("x.ci.x")
                 .urlEncodingEnabled(false)
@@ -192,6 +247,13 @@ class PodRunApiTest {
         put(podJson(app, metadata));
     }
 
+    private void kubernetesDeletesIn(int seconds) {
+        kubernetesHas(
+                FIRST,
+                "labels: {groupmembership.io/group: payments}, deletionTimestamp: '"
+                        + Instant.now().plusSeconds(seconds) + "'");
+    }
+
     /** As YAML has it, with single quotes. */
     private String podJson(String app, String metadata) {
         return """
@@ -215,11 +277,14 @@ class PodRunApiTest {
     }
 
     private void put(String yaml) {
-        given().relaxedHTTPSValidation()
-                .header("Authorization", "Bearer node-token")
-                .body(json(yaml))
-                .put(kubernetes + "/api/v1/namespaces/shop/pods/" + pod)
-                .then()
-                .statusCode(200);
+        apiServer().body(json(yaml)).put(podUrl()).then().statusCode(200);
+    }
+
+    private static RequestSpecification apiServer() {
+        return given().relaxedHTTPSValidation().header("Authorization", "Bearer node-token");
+    }
+
+    private String podUrl() {
+        return kubernetes + "/api/v1/namespaces/shop/pods/" + pod;
     }
 }

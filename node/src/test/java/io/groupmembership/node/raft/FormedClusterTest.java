@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.MembershipState;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster as an operator forms it: a founder on an empty volume, and others that are admitted one after the other. */
 @Tag("slow")
@@ -241,6 +245,36 @@ class FormedClusterTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, TOKENS, 1", "2, LEASES, 0"})
+    void noTokenSurvivesARecoveryAndAHoldIsRespected(int heldAt, FormatLevel level, int membersLeft) throws Exception {
+        RaftNode survivor = start(volume("demo-0", true, 1));
+        admit(leader(), start(volume("demo-1", false, 1)));
+        join(survivor, "without-lease");
+        join(
+                survivor,
+                MemberSpec.of(
+                        "with-lease",
+                        "127.0.0.1:1",
+                        HeartbeatMode.UDP,
+                        "127.0.0.1:1",
+                        Optional.of(new UUID(1, 1)),
+                        Map.of()));
+        survivor.barrier().get(10, TimeUnit.SECONDS);
+        stop("demo-1");
+        Awaitility.await().until(() -> survivor.status().leaderNodeId().isEmpty());
+        survivor.recover(1);
+        stop("demo-0");
+
+        RaftNode recovered = start(recovered("demo-0"), OptionalInt.of(heldAt));
+
+        Awaitility.await().until(() -> recovered.status().ready() && recovered.servesClients());
+        assertThat(recovered.<FormatLevel>read(MembershipState::level)).isEqualTo(level);
+        assertThat(recovered.read(state -> state.view(GROUP)).orElseThrow().members())
+                .hasSize(membersLeft)
+                .allMatch(member -> !member.hasLease() && member.leadOrder() > 1L << 40);
+    }
+
     /** Sent on to the next leader, it would declare nodes down that this one hears of. */
     @Test
     void whatALeaderFoundOutIsDoneInItsTermOrNotAtAll() throws Exception {
@@ -287,6 +321,10 @@ class FormedClusterTest {
     private static Result.Joined join(RaftNode node, String memberId) throws Exception {
         MemberSpec spec = MemberSpec.of(
                 memberId, "127.0.0.1:7000", HeartbeatMode.TCP, "127.0.0.1:7000", Optional.empty(), Map.of());
+        return join(node, spec);
+    }
+
+    private static Result.Joined join(RaftNode node, MemberSpec spec) throws Exception {
         Command join = new Command.Join(GROUP, List.of(new Command.Joiner(spec, OptionalLong.empty())));
         Result result = node.submit(new Request(Optional.empty(), join)).get(10, TimeUnit.SECONDS);
         return (Result.Joined) ((Result.Joins) result).results().getFirst();
@@ -330,9 +368,13 @@ class FormedClusterTest {
     }
 
     private RaftNode start(Identity identity) {
+        return start(identity, OptionalInt.empty());
+    }
+
+    private RaftNode start(Identity identity, OptionalInt maxFormatLevel) {
         RaftNode node = new RaftNode(
                 identity.value(),
-                TestCluster.settings(identity.value()),
+                TestCluster.settings(identity.value(), maxFormatLevel),
                 Optional.empty(),
                 (code, line) -> {
                     if (!line.contains("continue alone")) {

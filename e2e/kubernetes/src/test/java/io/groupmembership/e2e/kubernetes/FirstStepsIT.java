@@ -198,7 +198,8 @@ class FirstStepsIT {
                         && !memberIds("payments").contains(forced));
         namespace.awaitMembers("payments", 5);
         assertThat(removal("payments", graceful).get("reason").asText()).isEqualTo("left");
-        assertThat(removal("payments", forced).get("reason").asText()).isIn("left", "crashed");
+        // its application may outlive the goodbye, so that only revokes it
+        assertThat(removal("payments", forced).get("reason").asText()).isIn("left", "crashed", "evicted");
     }
 
     @Test

@@ -66,14 +66,17 @@ class RecoveryIT {
 
         assertThat(epoch()).isEqualTo(1);
         assertThat(refusal()).isEmpty();
+        namespace.await(
+                "the agents have joined again",
+                () -> Group.incarnations(view()).keySet().equals(before.keySet()));
         JsonNode view = view();
-        assertThat(Group.incarnations(view)).isEqualTo(before);
+        Map<String, Long> rejoined = Group.incarnations(view);
+        assertThat(rejoined.values()).allMatch(incarnation -> incarnation > EPOCH_1);
         assertThat(view.get("view").asLong()).isGreaterThan(EPOCH_1);
         namespace.kubectl("scale", "deployment/shop", "--replicas=4");
         namespace.awaitMembers("payments", 4);
         Map<String, Long> after = Group.incarnations(view());
-        assertThat(after).containsAllEntriesOf(before);
-        after.keySet().removeAll(before.keySet());
+        assertThat(after).containsAllEntriesOf(rejoined);
         assertThat(after.values()).allMatch(incarnation -> incarnation > EPOCH_1);
     }
 

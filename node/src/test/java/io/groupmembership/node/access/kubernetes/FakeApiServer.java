@@ -29,6 +29,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@code x.run-a.x}, and its uid {@code uid-run-a}.
  */
 public final class FakeApiServer implements AutoCloseable {
+    /** PUT this as a pod, and requests for that pod fail. */
+    public static final String UNANSWERED = "\"unanswered\"";
+
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration LIFE = Duration.ofDays(1);
 
@@ -90,6 +93,11 @@ public final class FakeApiServer implements AutoCloseable {
             } else if (exchange.getRequestMethod().equals("PUT")) {
                 kept.put(path, new String(body, StandardCharsets.UTF_8));
                 send(exchange, 200, "{}");
+            } else if (exchange.getRequestMethod().equals("DELETE")) {
+                kept.remove(path);
+                send(exchange, 200, "{}");
+            } else if (UNANSWERED.equals(kept.get(path))) {
+                send(exchange, 500, "{}");
             } else if (kept.containsKey(path)) {
                 send(exchange, 200, String.valueOf(kept.get(path)));
             } else {

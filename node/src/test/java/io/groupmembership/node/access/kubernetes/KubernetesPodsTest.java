@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.node.access.Pods.Look;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,5 +69,19 @@ class KubernetesPodsTest {
         seconds += 600;
 
         assertThat(look()).isInstanceOf(Look.Unanswered.class);
+    }
+
+    @Test
+    void theServersDateCountsAndWithoutOneTheGracePeriodSeemsShorter() {
+        Instant own = Instant.parse("2026-01-01T00:00:00Z");
+
+        assertThat(KubernetesPods.serverTime(Optional.of(own.plusSeconds(600)), own))
+                .isEqualTo(own.plusSeconds(600));
+        assertThat(KubernetesPods.serverTime(Optional.empty(), own)).isEqualTo(own.plusSeconds(5));
+        assertThat(new ApiServer(URI.create(server.url()), server.credentials())
+                        .get("/api/v1/namespaces/shop/pods/pod-1")
+                        .join()
+                        .date())
+                .isPresent();
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class PodReaderTest {
@@ -52,7 +53,7 @@ class PodReaderTest {
                         Optional.of("payments"),
                         true,
                         false,
-                        false,
+                        OptionalLong.empty(),
                         true,
                         List.of(new PodSeen.Container(
                                 "app",
@@ -110,5 +111,13 @@ class PodReaderTest {
         assertThat(pod.injected()).isFalse();
         assertThat(pod.containers()).isEmpty();
         assertThat(pod.group()).isEmpty();
+    }
+
+    @Test
+    void theGracePeriodIsMeasuredByTheClockThatWasGiven() throws IOException {
+        assertThat(read("metadata: {deletionTimestamp: '2026-01-01T00:01:07Z'}").graceLeftSeconds())
+                .hasValue(7);
+        assertThat(read("metadata: {deletionTimestamp: '2026-01-01T00:00:58Z'}").graceLeftSeconds())
+                .hasValue(-2);
     }
 }

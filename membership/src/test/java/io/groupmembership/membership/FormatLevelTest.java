@@ -1,0 +1,109 @@
+package io.groupmembership.membership;
+
+import static io.groupmembership.membership.TestCluster.PAYMENTS;
+import static io.groupmembership.membership.TestCluster.agent;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Command.Amendment;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Which commands raise the format level, and what nodes tell each other about it. */
+class FormatLevelTest {
+    /** A position without voters, in term 4 with commit index 17, up to where format levels begin. */
+    private static final String POSITION = "01" + "0000000000000004" + "0000000000000011" + "00";
+
+    private final TestCluster cluster = TestCluster.withNodes(3);
+
+    private static Command amend(Amendment... amendments) {
+        return new Command.Amend(PAYMENTS, "a", OptionalLong.empty(), List.of(amendments));
+    }
+
+    @Test
+    void aCommandNeedsTheLevelOfItsNewestPart() {
+        assertThat(List.of(
+                        TestCluster.joinCommand(PAYMENTS, agent("a", 1)),
+                        TestCluster.revoke(PAYMENTS, "a"),
+                        new Command.Recover(1, 0, false)))
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.LEASES);
+        assertThat(List.of(
+                        TestCluster.joinCommand(
+                                PAYMENTS, agent("a", 1), agent("b", 1).leadingWhenReady()),
+                        amend(new Amendment.Leads(false))))
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.AMENDMENTS);
+        assertThat(List.of(
+                        amend(new Amendment.Drained(true), new Amendment.GivesUp(1)), new Command.Recover(1, 0, true)))
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.TOKENS);
+    }
+
+    @Test
+    void theLevelRisesWithTheLogSurvivesARestartAndNeverFalls() {
+        long token = cluster.in(PAYMENTS, agent("a", 1));
+        assertLevelAfterRestart(FormatLevel.LEASES);
+
+        cluster.apply(amend(new Amendment.Drained(true)));
+        assertLevelAfterRestart(FormatLevel.AMENDMENTS);
+
+        cluster.apply(amend(new Amendment.GivesUp(token)));
+        assertLevelAfterRestart(FormatLevel.TOKENS);
+
+        cluster.apply(amend(new Amendment.Drained(false)));
+        assertLevelAfterRestart(FormatLevel.TOKENS);
+    }
+
+    private void assertLevelAfterRestart(FormatLevel level) {
+        assertThat(cluster.state().level()).isEqualTo(level);
+        assertThat(TestCluster.restore(cluster.snapshot()).level()).isEqualTo(level);
+    }
+
+    @Test
+    void aRestoredClusterHasTheLevelOfItsBackup() {
+        assertThat(Restoration.of(Formats.stateWithTokens(), new UUID(9, 9), 2, 0)
+                        .level())
+                .isEqualTo(FormatLevel.TOKENS);
+    }
+
+    @Test
+    void thePositionOfAnOlderNodeTellsItsLevel() {
+        assertThat(formatsIn(POSITION)).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
+        assertThat(formatsIn(POSITION + "00")).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
+        assertThat(formatsIn(POSITION + "01")).isEqualTo(FormatSupport.upTo(FormatLevel.AMENDMENTS));
+    }
+
+    @Test
+    void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
+        FormatSupport later = formatsIn(POSITION + "01" + "09" + "07" + "abcdef");
+
+        assertThat(later).isEqualTo(new FormatSupport(9, OptionalInt.of(7)));
+        assertThat(later.allows(FormatLevel.LATEST)).isTrue();
+    }
+
+    @Test
+    void aNodeThatReadsOnlyTheBooleanRespectsAHold() {
+        assertThat(position(OptionalInt.empty())).isEqualTo(POSITION + "01" + "03" + "00");
+        assertThat(position(OptionalInt.of(2))).isEqualTo(POSITION + "01" + "03" + "02");
+        assertThat(position(OptionalInt.of(1))).isEqualTo(POSITION + "00" + "03" + "01");
+    }
+
+    @Test
+    void aHeldNodeKnowsMoreThanItAllows() {
+        FormatSupport held = FormatSupport.ofThisRelease(OptionalInt.of(2));
+
+        assertThat(Arrays.stream(FormatLevel.values())).allMatch(held::knows);
+        assertThat(Arrays.stream(FormatLevel.values()).filter(held::allows))
+                .containsExactly(FormatLevel.LEASES, FormatLevel.AMENDMENTS);
+    }
+
+    private static FormatSupport formatsIn(String hex) {
+        return LogPosition.decode(HexFormat.of().parseHex(hex)).formats();
+    }
+
+    private static String position(OptionalInt heldAt) {
+        return HexFormat.of().formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt)).encode());
+    }
+}

@@ -1,0 +1,78 @@
+package io.groupmembership.node.api;
+
+import static io.restassured.RestAssured.given;
+import static org.hamcrest.Matchers.containsString;
+import static org.hamcrest.Matchers.endsWith;
+import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.nullValue;
+
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import io.restassured.response.ValidatableResponse;
+import jakarta.inject.Inject;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What callers see of the format level. */
+@QuarkusTest
+@TestProfile(FormatLevelApiTest.NewNode.class)
+@Tag("slow")
+class FormatLevelApiTest {
+    private static final String MEMBERS = "/v1/namespaces/default/groups/levels/members";
+
+    /** A node of its own, because other tests raise the level of theirs for good. */
+    public static final class NewNode extends InMemoryNode {}
+
+    @Inject
+    InMemoryReplica replica;
+
+    @Test
+    void theLevelRisesOnlyWithARealChangeThatAllNodesAllow() {
+        given().contentType("application/json")
+                .body(Map.of("memberId", "a", "address", "10.0.0.1:7000"))
+                .post(MEMBERS)
+                .then()
+                .statusCode(201);
+        drain("typo").statusCode(404);
+        nodes().body("formatLevel", equalTo(1))
+                .body("nodes[0].knownFormatLevel", equalTo(3))
+                .body("nodes[0].maxFormatLevel", nullValue());
+
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEASES)));
+        drain("a")
+                .statusCode(409)
+                .body("type", endsWith(":older-node"))
+                .body("detail", containsString("node-1 runs an older release"));
+
+        replica.setFormats(Optional.empty());
+        drain("a").statusCode(503).body("detail", containsString("node-1 does not answer"));
+        nodes().body("nodes[0].knownFormatLevel", nullValue());
+
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.of(1))));
+        drain("a")
+                .statusCode(409)
+                .body("type", endsWith(":older-node"))
+                .body("detail", containsString("node-1 holds the cluster at level 1"));
+        nodes().body("formatLevel", equalTo(1)).body("nodes[0].maxFormatLevel", equalTo(1));
+
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.of(2))));
+        drain("a").statusCode(200);
+        nodes().body("formatLevel", equalTo(2));
+    }
+
+    private static ValidatableResponse drain(String memberId) {
+        return given().contentType("application/json")
+                .body(Map.of("drained", true))
+                .post(MEMBERS + "/" + memberId)
+                .then();
+    }
+
+    private static ValidatableResponse nodes() {
+        return given().get("/v1/nodes").then().statusCode(200);
+    }
+}
