@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -70,12 +69,7 @@ public class NodesResource {
                 .thenCompose(committed -> {
                     Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
                             replica.formatSupport(ANSWER_LIMIT);
-                    // nodes that are down would delay every response
-                    return CompletableFuture.allOf(committed.nodes().stream()
-                                    .filter(NodeRecord::live)
-                                    .map(node -> answers.get(node.nodeId()))
-                                    .filter(Objects::nonNull)
-                                    .toArray(CompletableFuture[]::new))
+                    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                             .thenApply(_ -> nodes(committed, replica.status(), answers));
                 });
     }
@@ -101,8 +95,7 @@ public class NodesResource {
                         .map(node -> node(
                                 node,
                                 status,
-                                Optional.ofNullable(answers.get(node.nodeId()))
-                                        .flatMap(answer -> answer.getNow(Optional.empty()))))
+                                Optional.ofNullable(answers.get(node.nodeId())).flatMap(CompletableFuture::join)))
                         .toList(),
                 committed.level().number());
     }
