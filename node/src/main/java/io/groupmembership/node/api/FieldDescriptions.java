@@ -115,11 +115,7 @@ final class FieldDescriptions {
                                     "the highest format level that its release knows; absent if it did not answer",
                             "maxFormatLevel",
                                     "the format level at which it holds the cluster; absent if it holds none")),
-            Map.entry(
-                    "Nodes",
-                    Map.of(
-                            "formatLevel",
-                            "the level of the formats in the cluster's log, which every node must know; it never falls")),
+            Map.entry("Nodes", Map.of("formatLevel", "the level of the formats in the cluster's log; it never falls")),
             Map.entry(
                     "EvidenceRequest",
                     Map.of("by", "who reports it, as shown in the record of the removal", "members", "at most 1,000")),

@@ -65,7 +65,7 @@ class Goodbyes {
         });
     }
 
-    /** The command for an agent whose application may still rely on its lease, unless its pod shows that it has ended. */
+    /** The command for an agent whose application may still rely on its lease, unless its pod has ended. */
     CompletableFuture<Command> revoking(RoutingContext http, GroupKey group, String memberId, long incarnation) {
         return find(http, group, memberId, incarnation)
                 .thenApply(finding -> finding.equals(new Finding.OfPod(PodGoodbye.ENDED))

@@ -309,8 +309,9 @@ public class MembersResource {
             description =
                     "With `drained`, the member gets no more work and can't lead. If it leads, it keeps the lead until"
                             + " its agent has told the application and given the lead back. `metadata` replaces the"
-                            + " member's metadata; it keeps its incarnation. A member gives up the lead with `lead` false and"
-                            + " its `token`. Changes need format level 2, which all nodes must know and allow")
+                            + " member's metadata; it keeps its incarnation. A member gives up the lead with"
+                            + " `lead` false and its `token`. Changes need format level 2, which all nodes must"
+                            + " know and allow")
     @Parameter(
             name = "incarnation",
             in = ParameterIn.QUERY,
