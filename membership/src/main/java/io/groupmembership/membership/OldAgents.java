@@ -33,15 +33,8 @@ public class OldAgents {
 
     private final Map<GroupKey, HeldBack> leaders = new HashMap<>();
 
-    /** @param state includes the change */
-    public void viewChanged(MembershipState state, GroupKey group, long nowNanos) {
-        state.leader(group)
-                .filter(Member::isHeldBack)
-                .ifPresentOrElse(leader -> heldBackSince(group, leader, nowNanos), () -> leaders.remove(group));
-    }
-
     /**
-     * For a caller that sees the state only between log entries. One entry may end a hold-back and begin another, and
+     * Call this for each view. One log entry may end a hold-back and begin another, and
      * only its changes show that break.
      *
      * @param state includes the change, and perhaps later ones
@@ -51,7 +44,10 @@ public class OldAgents {
                 .anyMatch(member -> !member.isHeldBack() && change.leader().equals(Optional.of(member.memberId())))) {
             leaders.remove(change.group());
         }
-        viewChanged(state, change.group(), nowNanos);
+        GroupKey group = change.group();
+        state.leader(group)
+                .filter(Member::isHeldBack)
+                .ifPresentOrElse(leader -> heldBackSince(group, leader, nowNanos), () -> leaders.remove(group));
     }
 
     /** Call this if the node has skipped views, as with a snapshot. */

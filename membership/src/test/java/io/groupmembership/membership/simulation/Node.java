@@ -262,7 +262,7 @@ final class Node extends Actor implements EventSink {
     @Override
     public void viewChanged(ViewChange change) {
         simulation.checks.installed(this, change);
-        oldAgents.viewChanged(state, change.group(), clockNow());
+        oldAgents.viewChanged(state, change, clockNow());
         flushStreams();
     }
 

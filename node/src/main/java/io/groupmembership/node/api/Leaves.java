@@ -53,14 +53,25 @@ class Leaves {
             result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong())
                     .thenCompose(propose);
         } else if (revoke.isPresent()) {
-            result =
-                    goodbyes.revoking(http, group, memberId, revoke.getAsLong()).thenCompose(propose);
+            result = isRunning(http)
+                    ? propose.apply(new Command.Revoke(group, memberId, revoke))
+                    : goodbyes.revoking(http, group, memberId, revoke.getAsLong())
+                            .thenCompose(propose);
         } else {
             Command command = instance.<Command>map(one -> new Command.Withdraw(group, memberId, one))
                     .orElseGet(() -> new Command.Leave(group, memberId, OptionalLong.empty()));
             result = propose.apply(command).thenCompose(left -> keptJoins.forget(group, memberId, left));
         }
         return result.thenApply(done -> response(group, memberId, done));
+    }
+
+    /** Whether the agent knows that its application still runs, whatever its pod may suggest. */
+    private static boolean isRunning(RoutingContext http) {
+        String running = QueryParameters.single(http, "running").orElse("false");
+        if (!running.equals("true") && !running.equals("false")) {
+            throw Problems.invalidParameter("running", "must be true or false");
+        }
+        return running.equals("true");
     }
 
     private static Response response(GroupKey group, String memberId, Result result) {

@@ -270,6 +270,11 @@ public class MembersResource {
                     + " application is known to have ended",
             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
     @Parameter(
+            name = "running",
+            in = ParameterIn.QUERY,
+            description = "With `revoke`: the application is known to run, so even a pod stays until its lease expires",
+            schema = @Schema(type = SchemaType.BOOLEAN))
+    @Parameter(
             name = "instance",
             in = ParameterIn.QUERY,
             description = "Instead of the incarnation: the instance whose join is withdrawn",

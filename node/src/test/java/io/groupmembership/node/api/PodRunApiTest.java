@@ -146,6 +146,9 @@ class PodRunApiTest {
         assertThat(member().revocation()).isNotNull();
 
         kubernetesDeletesIn(300);
+        String running = GROUP + "/members/" + pod + "?revoke=" + incarnation + "&running=";
+        as("x." + pod + ".x").delete(running + "maybe").then().statusCode(400);
+        as("x." + pod + ".x").delete(running + "true").then().statusCode(202);
         revoke(incarnation).statusCode(200);
         removal().body("reason", equalTo("left"));
     }
