@@ -105,7 +105,9 @@ class LeadIT {
         long promisedUntil() {
             return await(agent.id() + " leads")
                     .atMost(LIMIT)
-                    .until(() -> api.get("/v1/self").json(), self -> self.get("leader").asBoolean())
+                    .until(
+                            () -> api.get("/v1/self").json(),
+                            self -> self.get("leader").asBoolean())
                     .get("leaseEndsBoottimeNanos")
                     .asLong();
         }
@@ -122,11 +124,14 @@ class LeadIT {
         /** Returns once it stands for the lead again. */
         void undrain() throws IOException, InterruptedException {
             amend(Map.of("drained", false));
-            group.awaitView(agent.id() + " has a new token", view -> entry(view).path("leadOrder").asLong() > 0);
+            group.awaitView(
+                    agent.id() + " has a new token",
+                    view -> entry(view).path("leadOrder").asLong() > 0);
         }
 
         JsonNode entry(JsonNode view) {
-            return view.get("members").valueStream()
+            return view.get("members")
+                    .valueStream()
                     .filter(member -> member.get("memberId").asText().equals(agent.id()))
                     .findFirst()
                     .orElseThrow();
@@ -199,12 +204,23 @@ class LeadIT {
     void anAgentWithoutALeaseNeverSaysThatItLeads() throws Exception {
         Group group = new Group(cluster, "unleased").withPolicy(Group.PATIENT);
         Member a = new Member(
-                group, "a", cluster.urls(), "--heartbeat", "tcp", "--address", "127.0.0.1:" + FreePorts.next(), "--", "sleep", "600");
+                group,
+                "a",
+                cluster.urls(),
+                "--heartbeat",
+                "tcp",
+                "--address",
+                "127.0.0.1:" + FreePorts.next(),
+                "--",
+                "sleep",
+                "600");
         a.amend(Map.of("metadata", Map.of("v", "2")));
         long view = group.view().get("view").asLong();
 
         JsonNode self = await().atMost(LIMIT)
-                .until(() -> a.api.get("/v1/self").json(), one -> one.get("view").asLong() == view);
+                .until(
+                        () -> a.api.get("/v1/self").json(),
+                        one -> one.get("view").asLong() == view);
 
         assertThat(self.get("leader").asBoolean()).isFalse();
         assertThat(a.api.get("/v1/self?wait=leader").isProblem("no-lease")).isTrue();
@@ -234,7 +250,8 @@ class LeadIT {
         Member b = new Member(group, "b", relay.url()).listening();
         a.amend(Map.of("metadata", Map.of("v", "2")));
         long view = group.view().get("view").asLong();
-        await().atMost(LIMIT).until(() -> b.api.get("/v1/self").json().get("view").asLong() == view);
+        await().atMost(LIMIT)
+                .until(() -> b.api.get("/v1/self").json().get("view").asLong() == view);
 
         relay.silence();
         a.agent.kill();
@@ -285,7 +302,8 @@ class LeadIT {
         for (int i = 0; i < times; i++) {
             Member leader = pair.get(i % 2);
             await().atMost(LIMIT)
-                    .until(() -> leader.leases.stream().allMatch(lease -> lease.leadership().isPresent()));
+                    .until(() -> leader.leases.stream()
+                            .allMatch(lease -> lease.leadership().isPresent()));
             long begunNanos = BootClock.system().nanos();
             leader.drain();
             Gain gain = pair.get(1 - i % 2).nextGain();

@@ -81,7 +81,8 @@ final class NodeRelay implements Started.Part {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 if (from.equals(connection.agent)) {
-                    connection.request = connection.request.concat(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                    connection.request =
+                            connection.request.concat(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
                 }
                 if (!connection.silent) {
                     to.getOutputStream().write(buffer, 0, count);

@@ -1,9 +1,8 @@
 package io.groupmembership.protocol.lease;
 
-import java.util.Optional;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 
 /**

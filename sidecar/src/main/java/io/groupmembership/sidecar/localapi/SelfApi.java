@@ -205,7 +205,8 @@ final class SelfApi {
             json.writeStringField("instance", self.instance().toString());
             if (isEvent) {
                 OptionalLong receipt = told.receipt();
-                json.writeStringField("acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
+                json.writeStringField(
+                        "acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
         });
     }

@@ -56,7 +56,9 @@ final class SelfQuery {
 
     long receipt() throws Invalid {
         return Long.parseUnsignedLong(
-                get("acknowledge", "[0-9a-f]{1,16}", "the value of that field in an event").orElseThrow(), 16);
+                get("acknowledge", "[0-9a-f]{1,16}", "the value of that field in an event")
+                        .orElseThrow(),
+                16);
     }
 
     /** "member" or "leader". */

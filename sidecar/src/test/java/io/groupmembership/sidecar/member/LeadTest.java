@@ -80,7 +80,8 @@ class LeadTest {
     }
 
     private void acknowledge(Readers.Reader reader) {
-        board.readers().acknowledge("app", reader.answer().orElseThrow().receipt().orElseThrow());
+        board.readers()
+                .acknowledge("app", reader.answer().orElseThrow().receipt().orElseThrow());
     }
 
     private void drained(long view, boolean drained) {

@@ -181,7 +181,8 @@ class MemberRunsIT {
         namespace.kubectl("delete", "deployment", "hooked", "--wait=false");
 
         namespace.awaitMembers("hooked", 0);
-        JsonNode removal = namespace.get("demo", "/v1/namespaces/" + namespace.name() + "/groups/hooked/removals/" + pod);
+        JsonNode removal =
+                namespace.get("demo", "/v1/namespaces/" + namespace.name() + "/groups/hooked/removals/" + pod);
         assertThat(removal.path("reason").asText().equals("evicted")
                         || removal.path("probes").toString().contains("has ended"))
                 .as("the lease or the kubelet has ended it, not the sidecar's goodbye: %s", removal)
