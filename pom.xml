@@ -69,7 +69,7 @@
     <exec-plugin.version>3.5.0</exec-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
 
-    <!-- gm test names each test that needed one, and takes none from those that watch a promise -->
+    <!-- only for tests on processes: gm test names each test that needed one, and takes none from those that watch a promise -->
     <test.second-tries>1</test.second-tries>
     <!-- ./gm builds without it: another JDK may warn of more than the one that was developed with -->
     <compiler.failOnWarning>true</compiler.failOnWarning>
@@ -203,7 +203,6 @@
         <configuration>
           <argLine>@{argLine} ${test.jvm.arguments}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <rerunFailingTestsCount>${test.second-tries}</rerunFailingTestsCount>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <!-- only gm soak fuzz changes classes as they are loaded -->

@@ -133,7 +133,7 @@ public final class GmCommand implements Callable<Integer> {
     private static Map<String, Supplier<Object>> commandsOfCheckout(Invocation invocation) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("build", () -> elsewhere(invocation, "build", "Build now, even if nothing has changed."));
-        commands.put("test", () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast] [suite]."));
+        commands.put("test", () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast | --all] [suite]."));
         commands.put(
                 "simulate",
                 () -> elsewhere(

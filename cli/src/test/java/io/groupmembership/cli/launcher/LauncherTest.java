@@ -309,7 +309,7 @@ final class LauncherTest {
                 .contains("4 passed, 0 failed, 1 skipped")
                 .anyMatch(s -> s.startsWith("total time"));
         assertThat(Files.readString(home.resolve("mvn.log")))
-                .contains("verify -DskipITs -DexcludedGroups=slow -Dquarkus.build.skip -pl cli -am");
+                .contains("verify -DskipITs -DexcludedGroups=slow,long -Dquarkus.build.skip -pl cli -am");
         assertThat(good.out()).contains("the slowest classes", "io.groupmembership.cli.SlowTest");
     }
 
@@ -323,10 +323,64 @@ final class LauncherTest {
         assertThat(failed.out().lines()).contains("2 passed, 3 failed, 0 skipped");
 
         program(bin.resolve("mvn"), maven("3.9.9", "rm -rf cli/target/surefire-reports"));
-        Run none = gm("test", "NoSuchTest");
+        testClass("cli", "EmptyTest", "");
+        Run none = gm("test", "EmptyTest");
         assertThat(none.exitCode()).isEqualTo(1);
         assertThat(none.out().lines()).contains("0 passed, 0 failed, 0 skipped");
-        assertThat(none.err()).contains("error: no test ran: is there a module or test class named NoSuchTest?");
+        Run unknown = gm("test", "EmptyTest,NoSuchTest");
+        assertThat(unknown.exitCode()).isEqualTo(1);
+        assertThat(unknown.err()).contains("error: no test ran: is there a module or test class named NoSuchTest?");
+    }
+
+    private void testClass(String module, String name, String source) throws IOException {
+        Path classes = Files.createDirectories(home.resolve(module).resolve("src/test/java/io"));
+        Files.writeString(classes.resolve(name + ".java"), source);
+    }
+
+    private String lastBuild(String... arguments) throws IOException, InterruptedException {
+        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
+        Run run = gm(arguments);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return Files.readAllLines(home.resolve("mvn.log")).getLast();
+    }
+
+    @Test
+    void aUnitTestBuildsOnlyItsModuleAndNoPackage() throws Exception {
+        testClass("cli", "TableTest", "");
+        testClass("node", "KvStoreTest", "");
+
+        assertThat(lastBuild("test", "TableTest")).contains(" test -pl cli -am -Dtest=TableTest ");
+        assertThat(lastBuild("test", "Kv*,TableTest#one"))
+                .contains(" -pl node,cli -am -Dtest=KvStoreTest,TableTest#one ");
+    }
+
+    @Test
+    void longClassesRunOnlyIfAskedForAndTheirPartsCoverThemAll() throws Exception {
+        String tag = "@Tag(\"long\")\n";
+        testClass("cli", "ATest", tag);
+        testClass("cli", "BTest", "");
+        testClass("cli", "CIT", tag);
+        testClass("node", "DIT", tag);
+
+        assertThat(lastBuild("test")).contains("-DexcludedGroups=long");
+        assertThat(lastBuild("test", "--all")).doesNotContain("-DexcludedGroups");
+        assertThat(lastBuild("test", "--long", "1/2"))
+                .contains(" verify -pl cli,node -am -Dtest=ATest ", "-Dit.test=DIT ");
+        assertThat(lastBuild("test", "--long", "2/2")).contains("-Dtest=NoTestOfThisName ", "-Dit.test=CIT ");
+        assertThat(gm("test", "--long", "2/2").out()).contains("to repeat it: ./gm test CIT");
+        assertThat(gm("test", "--long", "3/2").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void aClassOfTheTierThatDidNotRunFailsTheLanding() throws Exception {
+        testClass("cli", "ForgottenTest", "");
+        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
+        environment.put("CI", "true");
+
+        Run run = gm("test");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("io.ForgottenTest did not run");
     }
 
     @Test
@@ -346,6 +400,10 @@ final class LauncherTest {
     void aSoakIsTheLongTestsAndThenTheSimulator() throws Exception {
         Files.createDirectories(home.resolve("membership/src/test"));
         program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
+
+        for (String name : List.of("FleetFaultsIT", "ChaosIT", "GapIT")) {
+            testClass("node", name, "");
+        }
 
         Run soak = gm("soak", "--minutes", "7");
 

@@ -1,0 +1,68 @@
+package io.groupmembership.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Every test class of the repository is in a tier, so that some command runs it. */
+class TiersTest {
+    private static final Pattern TEST = Pattern.compile(
+            "^\\s+@(Test|ParameterizedTest|TestFactory|Property|Example|FuzzTest)\\b", Pattern.MULTILINE);
+    /** The rotation of long classes does not see the tag on a method. */
+    private static final Pattern STRAY_TAG =
+            Pattern.compile("^ *@Tag\\((?!\"(slow|long)\")|^ +@Tag\\(\"long\"\\)", Pattern.MULTILINE);
+
+    private static Optional<String> problem(String fileName, String source) {
+        if (TEST.matcher(source).find() && !fileName.matches(".*(Test|IT|Soak)\\.java")) {
+            return Optional.of(fileName + " has tests, so its name must end in Test, IT or Soak");
+        }
+        return STRAY_TAG.matcher(source).find()
+                ? Optional.of(fileName + ": the only tags are slow, and long on a whole class")
+                : Optional.empty();
+    }
+
+    @Test
+    void everyClassIsInATier() throws IOException {
+        Map<Path, String> sources = new TreeMap<>();
+        Files.walkFileTree(Path.of("..").toRealPath(), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                boolean generated =
+                        directory.endsWith("target") || directory.endsWith(".git") || directory.endsWith(".gm");
+                return generated ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (file.toString().matches(".*/src/test/java/.*\\.java")) {
+                    sources.put(file, Files.readString(file));
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+
+        assertThat(sources.keySet()).anyMatch(file -> file.endsWith("ChaosIT.java"));
+        assertThat(sources.entrySet().stream()
+                        .flatMap(one -> problem(one.getKey().getFileName().toString(), one.getValue()).stream()))
+                .isEmpty();
+    }
+
+    @Test
+    void aWrongNameOrTagIsFound() {
+        assertThat(problem("Checks.java", "class Checks {\n    @Test\n")).isPresent();
+        assertThat(problem("ATest.java", "@Tag(\"lengthy\")\nclass ATest")).isPresent();
+        assertThat(problem("ATest.java", "class ATest {\n    @Tag(\"long\")\n")).isPresent();
+        assertThat(problem("AIT.java", "@Tag(\"long\")\nclass AIT {\n    @Test\n"))
+                .isEmpty();
+    }
+}
