@@ -143,7 +143,7 @@ class LeadIT {
         Group group = new Group(cluster, "self-drained").withPolicy(Group.QUICK);
         Member a = new Member(group, "a");
         assertThat(a.api.post("/v1/self?drained=true", Map.of()).status()).isEqualTo(200);
-        group.awaitView("nobody leads", view -> view.get("leader").isNull());
+        group.awaitView("nobody leads", view -> !view.hasNonNull("leader"));
         a.undrain();
         Member b = new Member(group, "b").listening();
         long promised = a.promisedUntil();

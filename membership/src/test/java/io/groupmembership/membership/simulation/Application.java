@@ -118,6 +118,8 @@ final class Application extends Actor {
     private void acknowledge(long receipt) {
         String name = reader;
         toAgent(() -> agent.acknowledged(name, receipt));
+        // a repetition that arrives late
+        world.timer(agent, world.now() + World.SECOND, () -> agent.acknowledged(name, receipt));
     }
 
     /** It stops, and sends its token although nobody has asked for anything. It leads on with the next answer. */

@@ -73,13 +73,13 @@ final class LeadChecks {
         latestOrders.clear();
     }
 
-    /** At the end, a group with a member that may lead has an application that knows that it leads. */
+    /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
     void complete(MembershipState state) {
         for (LeadAgent agent : simulation.agents()) {
             Optional<Member> member = agent.memberIn(state);
             if (!agent.alive
                     || !agent.wants
-                    || member.filter(one -> !one.isHeldBack()).isEmpty()) {
+                    || member.filter(one -> one.hasLease() && !one.isHeldBack()).isEmpty()) {
                 continue;
             }
             Optional<Member> leader = state.leader(agent.group);

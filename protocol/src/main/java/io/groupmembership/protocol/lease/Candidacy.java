@@ -117,12 +117,13 @@ public class Candidacy {
      * The receipt that a reader sends once it has stopped; empty unless it has a promise for a retired token.
      *
      * <p>The token itself would not do. A reader could send it unasked, lead on with the next answer, and have its
-     * acknowledgement arrive after that.
+     * acknowledgement arrive after that. Neither would the promise's end, which two short terms can share. Both only
+     * grow, so their sum names one promise.
      */
     public OptionalLong toAcknowledge(String reader, long nowNanos) {
         return promises.to(reader, nowNanos)
                 .filter(promise -> promise.token() <= retired)
-                .map(promise -> OptionalLong.of(promise.endNanos()))
+                .map(promise -> OptionalLong.of(promise.endNanos() + promise.token()))
                 .orElse(OptionalLong.empty());
     }
 

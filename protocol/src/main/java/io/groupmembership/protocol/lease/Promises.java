@@ -24,7 +24,6 @@ public class Promises {
     /** How far the least precise boot clock may be ahead of a reader's. */
     private static final long CLOCK_STEP_NANOS = 10_000_000;
 
-    /** @param endNanos also tells it from the earlier promises to its reader */
     public record Promise(long token, long endNanos) {}
 
     /** The latest promise to each reader. It ends last, because a lease never gets shorter. */
