@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A member's agent as a process of its own, started with what follows {@code gm join}. */
-final class AgentProcess implements Started.Part {
+public final class AgentProcess implements Started.Part {
     private static final Pattern MEMBER = Pattern.compile("^member \\S+ incarnation (\\d+) ", Pattern.MULTILINE);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
@@ -52,8 +52,9 @@ final class AgentProcess implements Started.Part {
     }
 
     /** Starts the agent of another build, below its root. */
-    static AgentProcess ofBuild(Path home, Path directory, String servers, String group, String id) throws IOException {
-        return start(Home.agentJar(home), directory, Map.of(), servers, group, id);
+    public static AgentProcess ofBuild(
+            Path home, Path directory, String servers, String group, String id, String... more) throws IOException {
+        return start(Home.agentJar(home), directory, Map.of(), servers, group, id, more);
     }
 
     private static AgentProcess start(
@@ -103,7 +104,7 @@ final class AgentProcess implements Started.Part {
     }
 
     /** The incarnation that the agent said last that it has; waits for the first. */
-    long incarnation() {
+    public long incarnation() {
         return incarnationAfter(0);
     }
 
@@ -114,7 +115,8 @@ final class AgentProcess implements Started.Part {
                 .until(this::lastIncarnation, incarnation -> incarnation > earlier);
     }
 
-    private long lastIncarnation() throws IOException {
+    /** The incarnation that the agent said last that it has; 0 before the first. */
+    public long lastIncarnation() throws IOException {
         long last = 0;
         Matcher matcher = MEMBER.matcher(output());
         while (matcher.find()) {
@@ -127,23 +129,23 @@ final class AgentProcess implements Started.Part {
         return Files.readString(output);
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
-    void kill() {
+    public void kill() {
         end();
     }
 
-    void terminate() {
+    public void terminate() {
         process.destroy();
     }
 
-    void signal(Signal signal) throws IOException, InterruptedException {
+    public void signal(Signal signal) throws IOException, InterruptedException {
         signal.to(process.pid());
     }
 
-    int exitStatus() throws InterruptedException {
+    public int exitStatus() throws InterruptedException {
         if (!process.waitFor(ProcessCluster.LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("agent " + id + " does not end");
         }

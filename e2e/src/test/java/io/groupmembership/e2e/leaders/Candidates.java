@@ -1,0 +1,217 @@
+package io.groupmembership.e2e.leaders;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.NodeApi;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.leaders.Application.Readers;
+import io.groupmembership.e2e.processes.AgentProcess;
+import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/** A group of real agents whose applications record when they lead. The methods that wait need working nodes. */
+public final class Candidates implements Started.Part {
+    private static final int BELIEFS_SHOWN = 20;
+
+    private final Group group;
+    private final String servers;
+    private final Path directory;
+    private final Beliefs beliefs = new Beliefs();
+    private final List<Candidate> all = new CopyOnWriteArrayList<>();
+
+    private Candidates(Group group, String servers, Path directory) {
+        this.group = group;
+        this.servers = servers;
+        this.directory = directory;
+    }
+
+    /**
+     * Gives the group short leases, and starts no agent yet.
+     *
+     * @param servers the nodes that the agents ask
+     */
+    public static Candidates of(Group group, String servers, Path directory) throws IOException, InterruptedException {
+        return Started.add(new Candidates(group.withPolicy(Group.QUICK), servers, directory));
+    }
+
+    /**
+     * Starts the agent of a build, and waits until it is a member.
+     *
+     * @param home the root of the build
+     * @param options further options of the agent
+     */
+    public Candidate join(Path home, String memberId, Readers readers, String... options) throws IOException {
+        String address = "127.0.0.1:" + FreePorts.next();
+        List<String> arguments = new ArrayList<>(List.of("--listen", address));
+        arguments.addAll(List.of(options));
+        Candidate candidate = new Candidate(
+                memberId,
+                () -> AgentProcess.ofBuild(
+                        home, directory, servers, group.name(), memberId, arguments.toArray(String[]::new)),
+                new Application(memberId, URI.create("http://" + address), readers, beliefs));
+        all.add(candidate);
+        candidate.agent().incarnation();
+        return candidate;
+    }
+
+    public Group group() {
+        return group;
+    }
+
+    public List<Candidate> all() {
+        return List.copyOf(all);
+    }
+
+    // ---- what the applications believed
+
+    /** The member whose application was the last to learn that it leads. Asks no node. */
+    public Optional<Candidate> lastLeader() {
+        return beliefs.latest(1).stream().findFirst().map(belief -> named(belief.memberId()));
+    }
+
+    public int handovers() {
+        return beliefs.handovers();
+    }
+
+    /** What broke the rules of {@link Beliefs} since the last call, and the agents that have ended by themselves. */
+    public List<String> newViolations() {
+        List<String> violations = new ArrayList<>(beliefs.newViolations());
+        all.stream()
+                .filter(Candidate::hasEndedByItself)
+                .forEach(ended -> violations.add(
+                        "an agent has ended by itself: " + ended.agent().lastWords()));
+        return violations;
+    }
+
+    // ---- who leads
+
+    /** Waits until the view names a leader that is not drained, whose agent runs, and whose application knows. */
+    public Candidate awaitLeader() {
+        return awaitPresent("an application leads", () -> leader(view()));
+    }
+
+    /**
+     * The same, but undrains the members if all are drained. A drain whose outcome was unknown may take effect at any
+     * time.
+     */
+    public Candidate awaitLeaderAfterFaults() {
+        return awaitPresent("an application leads", () -> {
+            JsonNode view = view();
+            if (view.path("members").valueStream().allMatch(Candidates::isDrained)) {
+                undrainAll();
+            }
+            return leader(view);
+        });
+    }
+
+    /** Drains the leader until another application leads, then lets it queue again. Returns the new leader. */
+    public Candidate handOver() {
+        Candidate before = awaitLeader();
+        Candidate next = awaitPresent("another application than " + before.memberId() + " leads", () -> {
+            JsonNode view = view();
+            for (JsonNode member : view.path("members")) {
+                boolean wanted = memberId(member).equals(before.memberId());
+                if (isDrained(member) != wanted) {
+                    setDrained(memberId(member), wanted);
+                }
+            }
+            return leader(view).filter(leader -> !leader.equals(before));
+        });
+        await("all members may lead").atMost(Nodes.LIMIT).until(() -> {
+            undrainAll();
+            JsonNode members = view().path("members");
+            return !members.isEmpty() && members.valueStream().allMatch(member -> token(member) != 0);
+        });
+        return next;
+    }
+
+    private Optional<Candidate> leader(JsonNode view) throws IOException {
+        for (JsonNode member : view.path("members")) {
+            if (memberId(member).equals(view.path("leader").asText()) && !isDrained(member)) {
+                Candidate leader = named(memberId(member));
+                // the lease of a killed agent is valid for some time
+                boolean runs = leader.agent().lastIncarnation()
+                        == member.path("incarnation").asLong();
+                return runs && leader.application().leadsWith(token(member)) ? Optional.of(leader) : Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Candidate awaitPresent(String what, Callable<Optional<Candidate>> candidate) {
+        return await(what)
+                .atMost(Nodes.LIMIT)
+                .until(candidate, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Candidate named(String memberId) {
+        return all.stream()
+                .filter(candidate -> candidate.memberId().equals(memberId))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    // ---- the nodes
+
+    /** Has no members if the node can't answer now, or the group is empty. */
+    private JsonNode view() throws IOException, InterruptedException {
+        return node().get(group.path()).json();
+    }
+
+    private void undrainAll() throws IOException, InterruptedException {
+        for (JsonNode member : view().path("members")) {
+            if (isDrained(member)) {
+                setDrained(memberId(member), false);
+            }
+        }
+    }
+
+    /** The callers check the result in the next view, and repeat the request if it failed. */
+    private void setDrained(String memberId, boolean drained) throws IOException, InterruptedException {
+        node().post(group.member(memberId), Map.of("drained", drained));
+    }
+
+    private NodeApi node() {
+        return group.nodes().apis().getFirst();
+    }
+
+    private static String memberId(JsonNode member) {
+        return member.path("memberId").asText();
+    }
+
+    private static boolean isDrained(JsonNode member) {
+        return member.path("drained").asBoolean();
+    }
+
+    private static long token(JsonNode member) {
+        return member.path("leadOrder").asLong(member.path("incarnation").asLong());
+    }
+
+    @Override
+    public void end() {
+        for (Candidate candidate : all) {
+            candidate.kill();
+            candidate.application().end();
+        }
+    }
+
+    @Override
+    public String lastWords() {
+        return beliefs.latest(BELIEFS_SHOWN).stream()
+                .map(Object::toString)
+                .collect(Collectors.joining("\n    ", "the last leaders of " + group.name() + ":\n    ", ""));
+    }
+}
