@@ -3,6 +3,7 @@ package io.groupmembership.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.leaders.Candidates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every fault alone and all together: the histories are linearizable, and all nodes show the same views. */
+/**
+ * Every fault alone and all together: the histories are linearizable, all nodes show the same views, and applications
+ * lead one after the other.
+ */
 @ExtendWith(Started.class)
 class ChaosIT {
     /** Of a long run: half of them for the faults one by one, half for all. */
@@ -34,11 +38,13 @@ class ChaosIT {
 
     private static Rig rig;
     private static Judge judge;
+    private static Candidates candidates;
 
     @BeforeAll
     static void start() throws Exception {
         judge = Judge.build();
         rig = Rig.start(directory);
+        candidates = LeadCheck.startGroup(rig, directory);
         System.out.println(ChaosRun.Report.HEAD);
     }
 
@@ -49,7 +55,7 @@ class ChaosIT {
     @ParameterizedTest
     @EnumSource
     void eachFaultAlone(Fault fault) throws Exception {
-        assertNoViolation(new ChaosRun(rig, List.of(fault), seed()).run(directory, judge, ALONE));
+        assertNoViolation(new ChaosRun(rig, candidates, List.of(fault), seed()).run(directory, judge, ALONE));
     }
 
     static Stream<Duration> together() {
@@ -60,13 +66,14 @@ class ChaosIT {
     @ParameterizedTest
     @MethodSource("together")
     void allFaultsTogether(Duration time) throws Exception {
-        assertNoViolation(new ChaosRun(rig, List.of(Fault.values()), seed()).run(directory, judge, time));
+        assertNoViolation(new ChaosRun(rig, candidates, List.of(Fault.values()), seed()).run(directory, judge, time));
     }
 
     private static void assertNoViolation(ChaosRun.Report report) {
         System.out.println(report);
         assertThat(report.operations()).isPositive();
         assertThat(report.violations()).as("seed %d", report.seed()).isEmpty();
+        assertThat(report.handovers()).isPositive();
     }
 
     @Test
@@ -78,7 +85,8 @@ class ChaosIT {
         // when
         ChaosRun.Report report;
         do {
-            ChaosRun run = ChaosRun.withoutBarriers(rig, List.of(Fault.LEADER_CUT_OFF, Fault.PAUSE), seed());
+            ChaosRun run =
+                    ChaosRun.withoutBarriers(rig, candidates, List.of(Fault.LEADER_CUT_OFF, Fault.PAUSE), seed());
             report = run.run(directory, judge, Duration.ofSeconds(15));
             System.out.println("without barriers: " + report);
         } while (report.violations().isEmpty() && System.nanoTime() - endNanos < 0);

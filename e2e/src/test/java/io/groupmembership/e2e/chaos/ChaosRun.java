@@ -3,6 +3,7 @@ package io.groupmembership.e2e.chaos;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.leaders.Candidates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,6 +32,7 @@ final class ChaosRun {
     private static final AtomicInteger RUNS = new AtomicInteger();
 
     private final Rig rig;
+    private final Candidates candidates;
     private final List<Fault> faults;
     private final long seed;
     private final String readOptions;
@@ -38,12 +40,13 @@ final class ChaosRun {
     private final Queue<String> surprises = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
 
-    ChaosRun(Rig rig, List<Fault> faults, long seed) {
-        this(rig, faults, seed, "", REST);
+    ChaosRun(Rig rig, Candidates candidates, List<Fault> faults, long seed) {
+        this(rig, candidates, faults, seed, "", REST);
     }
 
-    private ChaosRun(Rig rig, List<Fault> faults, long seed, String readOptions, Duration rest) {
+    private ChaosRun(Rig rig, Candidates candidates, List<Fault> faults, long seed, String readOptions, Duration rest) {
         this.rig = rig;
+        this.candidates = candidates;
         this.faults = faults;
         this.seed = seed;
         this.readOptions = readOptions;
@@ -51,8 +54,8 @@ final class ChaosRun {
     }
 
     /** The planted fault: clients take what any node has for the truth. */
-    static ChaosRun withoutBarriers(Rig rig, List<Fault> faults, long seed) {
-        return new ChaosRun(rig, faults, seed, "?consistency=stale", SHORT_REST);
+    static ChaosRun withoutBarriers(Rig rig, Candidates candidates, List<Fault> faults, long seed) {
+        return new ChaosRun(rig, candidates, faults, seed, "?consistency=stale", SHORT_REST);
     }
 
     /** What came of it. */
@@ -64,16 +67,17 @@ final class ChaosRun {
             long operations,
             long unknown,
             int changes,
+            int handovers,
             List<String> violations,
             Duration longestWithoutAWrite) {
         static final String HEAD =
-                "| faults | seed | minutes | strikes | operations | unknown | changes watched | violations | longest without a write |";
+                "| faults | seed | minutes | strikes | operations | unknown | changes watched | handovers | violations | longest without a write |";
 
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "| %s | %d | %.1f | %d | %d | %d | %d | %d | %.1f s |",
+                    "| %s | %d | %.1f | %d | %d | %d | %d | %d | %d | %.1f s |",
                     faults,
                     seed,
                     time.toMillis() / 60_000.0,
@@ -81,6 +85,7 @@ final class ChaosRun {
                     operations,
                     unknown,
                     changes,
+                    handovers,
                     violations.size(),
                     longestWithoutAWrite.toMillis() / 1_000.0);
         }
@@ -93,16 +98,19 @@ final class ChaosRun {
                 WatchedViews.of(rig.usual().stream().map(RigNode::api).toList());
         Path file = directory.resolve("history-" + seed + ".json");
         History history = new History(file);
+        LeadCheck lead = LeadCheck.begin(candidates, seed);
+        List<String> violations = new ArrayList<>();
         try (history) {
-            underFaults(nemesis, history, time);
+            underFaults(nemesis, lead, history, time);
+            violations.addAll(lead.finish());
             await("all streams come to the same end")
                     .atMost(Nodes.LIMIT)
                     .until(() -> views.behind().isEmpty());
         } finally {
             views.end();
-            System.out.println("seed " + seed + ": " + nemesis.strikes());
+            System.out.println("seed " + seed + ": " + nemesis.strikes() + ", members: " + lead.strikes());
         }
-        List<String> violations = new ArrayList<>(surprises);
+        violations.addAll(surprises);
         violations.addAll(views.violations());
         Judge.Verdict verdict = judge.of(file);
         if (!verdict.linearizable()) {
@@ -116,11 +124,13 @@ final class ChaosRun {
                 history.operations(),
                 history.unknown(),
                 views.compared(),
+                lead.handovers(),
                 List.copyOf(violations),
                 history.longestWithoutAWrite());
     }
 
-    private void underFaults(Nemesis nemesis, History history, Duration time) throws IOException, InterruptedException {
+    private void underFaults(Nemesis nemesis, LeadCheck lead, History history, Duration time)
+            throws IOException, InterruptedException {
         List<Thread> clients = List.of();
         try (ServerSocket members = new ServerSocket(0, 256, InetAddress.getByName(rig.network.here()))) {
             Thread.ofVirtual().name("members").start(() -> acceptAll(members));
@@ -128,6 +138,7 @@ final class ChaosRun {
             nemesis.run(time);
         } finally {
             stopping = true;
+            lead.stop();
             for (Thread client : clients) {
                 if (!client.join(Nodes.LIMIT)) {
                     surprises.add(client.getName() + " has no answer");

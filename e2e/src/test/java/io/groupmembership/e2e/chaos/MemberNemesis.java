@@ -1,0 +1,125 @@
+package io.groupmembership.e2e.chaos;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.e2e.leaders.Candidate;
+import io.groupmembership.e2e.leaders.Candidates;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Disturbs the members of a group, mostly its leader, as a seed says, while the {@link Nemesis} disturbs the nodes. So
+ * each of its requests may fail, or take effect late.
+ */
+final class MemberNemesis {
+    private static final List<String> TYPE = List.of("Content-Type", "application/json");
+
+    private enum Strike {
+        DRAIN,
+        SELF_DRAIN,
+        METADATA,
+        TERMINATE,
+        KILL,
+        PAUSE
+    }
+
+    private final Candidates candidates;
+    private final SplittableRandom random;
+    private final Caller caller;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final List<String> strikes = new CopyOnWriteArrayList<>();
+
+    MemberNemesis(Candidates candidates, SplittableRandom random) {
+        this.candidates = candidates;
+        this.random = random;
+        this.caller = new Caller(candidates.group().nodes()::apis, random.split());
+    }
+
+    /**
+     * Returns after {@link #stop}, with all agents running. The last drains stay: another member must lead in spite of
+     * them.
+     */
+    void run() throws IOException, InterruptedException {
+        do {
+            undrainAll();
+            rest(100, 1_500);
+            strikeOneMember();
+            for (Candidate candidate : candidates.all()) {
+                candidate.revive();
+            }
+        } while (stopped.getCount() > 0);
+    }
+
+    void stop() {
+        stopped.countDown();
+    }
+
+    private void strikeOneMember() throws IOException, InterruptedException {
+        List<Candidate> all = candidates.all();
+        Candidate any = all.get(random.nextInt(all.size()));
+        Candidate target = random.nextInt(5) > 0 ? candidates.lastLeader().orElse(any) : any;
+        List<Strike> left = new ArrayList<>(List.of(Strike.values()));
+        for (int count = 1 + random.nextInt(3); count > 0 && stopped.getCount() > 0; count--) {
+            Strike strike = left.remove(random.nextInt(left.size()));
+            strikes.add(strike.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + target.memberId());
+            strike(strike, target);
+            // the next strike meets a handover in progress; the last one may or may not outlast the lease
+            rest(0, count > 1 ? 800 : 4_500);
+        }
+    }
+
+    private void strike(Strike strike, Candidate target) throws IOException, InterruptedException {
+        switch (strike) {
+            case DRAIN -> amend(target.memberId(), "{\"drained\":true}");
+            case SELF_DRAIN -> selfDrain(target);
+            case METADATA -> amend(target.memberId(), "{\"metadata\":{\"strike\":\"" + strikes.size() + "\"}}");
+            case TERMINATE -> target.terminate();
+            case KILL -> target.kill();
+            case PAUSE -> target.pause();
+        }
+    }
+
+    private static void selfDrain(Candidate target) {
+        try {
+            // a paused agent would not answer before this thread lets it continue
+            if (target.isUndisturbed()) {
+                target.application().drain();
+            }
+        } catch (IOException e) {
+            // the agent is starting, or no node has confirmed it
+        }
+    }
+
+    private void undrainAll() throws IOException, InterruptedException {
+        if (caller.read(candidates.group().path()) instanceof Caller.Outcome.Answered view) {
+            for (JsonNode member : view.json().path("members")) {
+                if (member.path("drained").asBoolean()) {
+                    amend(member.path("memberId").asText(), "{\"drained\":false}");
+                }
+            }
+        }
+    }
+
+    private void amend(String memberId, String json) throws InterruptedException {
+        Caller.Outcome outcome =
+                caller.write("POST", candidates.group().member(memberId), json.getBytes(StandardCharsets.UTF_8), TYPE);
+        if (outcome instanceof Caller.Outcome.Answered answer) {
+            KeyClient.expect(answer, 200, 404);
+        }
+    }
+
+    private void rest(long fromMillis, long toMillis) throws InterruptedException {
+        var _ = stopped.await(random.nextLong(fromMillis, toMillis), TimeUnit.MILLISECONDS);
+    }
+
+    /** What it did, in order. */
+    List<String> strikes() {
+        return List.copyOf(strikes);
+    }
+}
