@@ -12,6 +12,16 @@ public final class Home {
 
     private Home() {}
 
+    /** The root of the build of an earlier release, which {@code gm soak upgrade} makes. */
+    static Path ofRelease(String commit) {
+        String property = "gm.released." + commit;
+        String root = System.getProperty(property);
+        if (root == null) {
+            throw new IllegalStateException("-D" + property + " is required: run ./gm soak upgrade");
+        }
+        return Path.of(root);
+    }
+
     static Path agentJar() {
         return agentJar(PATH);
     }

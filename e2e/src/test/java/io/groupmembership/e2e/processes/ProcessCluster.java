@@ -52,9 +52,14 @@ final class ProcessCluster implements Nodes, Started.Part {
         return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
-    /** Opens a cluster that was made by a command, and starts nothing. */
-    static ProcessCluster open(Path directory) throws IOException {
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new));
+    /**
+     * Opens a cluster that was made by a command, and starts nothing.
+     *
+     * @param settings further JVM arguments of every node
+     */
+    static ProcessCluster open(Path directory, String... settings) throws IOException {
+        NodeLaunch launch =
+                NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new)).with(settings);
         return Started.add(new ProcessCluster(LocalCluster.open(directory, launch)));
     }
 

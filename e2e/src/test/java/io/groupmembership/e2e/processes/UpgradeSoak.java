@@ -9,22 +9,29 @@ import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.leaders.Application.Readers;
+import io.groupmembership.e2e.leaders.Candidate;
+import io.groupmembership.e2e.leaders.Candidates;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the first release is upgraded node by node, and rolled back, while members live and clients write. It
- * needs the build of that release, in {@code -Dgm.released}: {@code gm soak upgrade} makes it.
+ * A cluster of each earlier release is upgraded node by node, and rolled back, while members live and clients write.
+ * It needs the builds of those releases: {@code gm soak upgrade} makes them.
  */
 @ExtendWith(Started.class)
 class UpgradeSoak {
-    private static final Path RELEASED = Path.of(System.getProperty("gm.released", "nowhere"));
+    private static final Path FIRST = Home.ofRelease("5302b4e");
+    private static final Path SECOND = Home.ofRelease("378d585c");
     private static final String KEY = "/v1/namespaces/default/kv/upgrade";
     private static final int JOINS_A_STEP = 100;
 
@@ -37,39 +44,49 @@ class UpgradeSoak {
     @TempDir
     static Path directory;
 
+    /** The same three nodes, as each release or setting starts them. Each node runs in one of these at a time. */
+    private final List<ProcessCluster> launches = new ArrayList<>();
+
+    private final Nodes all =
+            () -> launches.stream().flatMap(launch -> launch.apis().stream()).toList();
+
+    /** What would be a load on the next test. */
+    private final List<Started.Part> parts = new ArrayList<>();
+
+    @AfterEach
+    void endAll() {
+        parts.forEach(Started.Part::end);
+        launches.forEach(ProcessCluster::end);
+    }
+
     @Test
-    void nobodyIsRemovedAndNothingIsLostOnTheWayForwardAndBack() throws Exception {
+    void fromTheFirstReleaseNobodyIsRemovedAndNothingIsLostOnTheWayForwardAndBack() throws Exception {
         // given
-        Path state = directory.resolve("cluster");
-        ProcessCluster released = ProcessCluster.ofBuild(RELEASED, state).startAll();
-        ProcessCluster today = ProcessCluster.open(state);
-        Nodes all = () -> {
-            List<NodeApi> running = new ArrayList<>(released.apis());
-            running.addAll(today.apis());
-            return running;
-        };
+        Path state = directory.resolve("first");
+        ProcessCluster released = launch(ProcessCluster.ofBuild(FIRST, state)).startAll();
+        ProcessCluster today = launch(ProcessCluster.open(state));
         Group members = new Group(all, "members").withPolicy(Group.QUICK);
         List<AgentProcess> agents = List.of(
-                AgentProcess.ofBuild(RELEASED, directory, released.urls(), "members", "old-1"),
-                AgentProcess.ofBuild(RELEASED, directory, released.urls(), "members", "old-2"),
+                AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-1"),
+                AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-2"),
                 AgentProcess.join(directory, released.urls(), "members", "new-1"),
                 AgentProcess.join(directory, released.urls(), "members", "new-2"));
+        parts.addAll(agents);
         agents.forEach(AgentProcess::incarnation);
         JsonNode before = members.view();
         Group joiners = new Group(all, "joiners").withPolicy(Group.PATIENT);
-        JoinStream joins = new JoinStream(
-                        joiners, released.nodeIds().stream().map(released::api).toList())
-                .start();
-        joins.awaitMore(JOINS_A_STEP);
+        JoinStream joins = startJoins(joiners);
 
         // when
-        move(released, today, all, joins);
-        move(today, released, all, joins);
-        move(released, today, all, joins);
+        move(released, today, joins, () -> {});
+        assertNotFound(members.member("mistyped"), Map.of("drained", true));
+        assertFormatLevel(1);
+        move(today, released, joins, () -> {});
+        move(released, today, joins, () -> {});
 
         // then
         int joined = joins.stop().size();
-        System.out.println("to today's nodes, back, and again: " + joins);
+        System.out.println("from 5302b4e to today's nodes, back, and again: " + joins);
         joins.assertAllThereOnce(0);
         JsonNode after = members.view();
         assertThat(after.get("view")).isEqualTo(before.get("view"));
@@ -84,8 +101,106 @@ class UpgradeSoak {
         assertThat(Group.incarnations(joiners.view())).hasSize(joined);
     }
 
+    /**
+     * Only the nodes' API drains members here. An old agent that drains itself or is terminated lets the next member lead
+     * too early, and old nodes can't prevent that.
+     */
+    @Test
+    void fromTheSecondReleaseOldAndNewAgentsHandOverToEachOtherOnEveryMixOfNodes() throws Exception {
+        // given
+        Path state = directory.resolve("second");
+        ProcessCluster released = launch(ProcessCluster.ofBuild(SECOND, state)).startAll();
+        ProcessCluster held = launch(ProcessCluster.open(state, "-Dgm.max-format-level=2"));
+        ProcessCluster lifted = launch(ProcessCluster.open(state));
+        Candidates mixed = candidates("mixed", released);
+        Candidate old = mixed.join(SECOND, "old", Readers.ALL);
+        Candidate current = mixed.join(Home.PATH, "current", Readers.ALL);
+        Candidate acknowledging = mixed.join(Home.PATH, "acknowledging", Readers.ACKNOWLEDGING);
+        // an agent of the first release can't give up the lead
+        Candidates alone = candidates("alone", released);
+        Candidate oldest = alone.join(FIRST, "oldest", Readers.ALL);
+        Map<String, Long> mixedBefore = Group.incarnations(mixed.group().view());
+        Map<String, Long> aloneBefore = Group.incarnations(alone.group().view());
+        JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
+        Runnable eachLeadsInTurn = () -> {
+            for (Candidate next : List.of(current, acknowledging, old)) {
+                assertThat(mixed.handOver().memberId()).isEqualTo(next.memberId());
+            }
+            assertThat(mixed.newViolations()).isEmpty();
+            assertThat(alone.awaitLeader()).isSameAs(oldest);
+            System.out.println(mixed.handovers() + " handovers, " + joins);
+        };
+
+        // when the nodes go forward, back and forward again with the level held
+        eachLeadsInTurn.run();
+        move(released, held, joins, eachLeadsInTurn);
+        assertFormatLevel(2);
+        move(held, released, joins, eachLeadsInTurn);
+        move(released, held, joins, eachLeadsInTurn);
+
+        // then
+        assertFormatLevel(2);
+
+        // when the hold is lifted, but nothing needs the next level
+        move(held, lifted, joins, () -> {});
+        assertNotFound(mixed.group().member("mistyped"), Map.of("drained", true));
+        assertNotFound(mixed.group().member("mistyped"), Map.of("lead", false, "token", 1));
+        assertThat(mixed.handOver()).isSameAs(current);
+
+        // then
+        assertFormatLevel(2);
+
+        // when a current agent gives up the lead
+        assertThat(mixed.handOver()).isSameAs(acknowledging);
+
+        // then
+        assertFormatLevel(3);
+        assertThat(mixed.handOver()).isSameAs(old);
+        eachLeadsInTurn.run();
+        joins.stop();
+        System.out.println("from 378d585c to today's nodes, back, and again: " + joins);
+        joins.assertAllThereOnce(0);
+        assertThat(Group.incarnations(mixed.group().view())).isEqualTo(mixedBefore);
+        assertThat(Group.incarnations(alone.group().view())).isEqualTo(aloneBefore);
+        assertThat(alone.newViolations()).isEmpty();
+    }
+
+    private ProcessCluster launch(ProcessCluster cluster) {
+        launches.add(cluster);
+        return cluster;
+    }
+
+    private Candidates candidates(String group, ProcessCluster cluster) throws IOException, InterruptedException {
+        Candidates candidates = Candidates.of(new Group(all, group), cluster.urls(), directory);
+        parts.add(candidates);
+        return candidates;
+    }
+
+    private JoinStream startJoins(Group joiners) {
+        JoinStream joins = new JoinStream(joiners).start();
+        parts.add(joins);
+        joins.awaitMore(JOINS_A_STEP);
+        return joins;
+    }
+
+    private void assertNotFound(String member, Map<String, Object> change) {
+        int status = await("an answer to " + change)
+                .atMost(Nodes.LIMIT)
+                .until(() -> all.apis().getFirst().post(member, change).status(), answer -> answer != 503);
+        assertThat(status).isEqualTo(404);
+    }
+
+    private void assertFormatLevel(int level) throws IOException, InterruptedException {
+        for (NodeApi node : all.apis()) {
+            // after a linearizable read, the node has applied every earlier write
+            await().atMost(Nodes.LIMIT).until(() -> node.get(KEY).status() == 200);
+            JsonNode nodes = node.get("/v1/nodes").json();
+            assertThat(nodes.path("formatLevel").asInt()).as("%s", nodes).isEqualTo(level);
+        }
+    }
+
     /** One node after the other, as a roll-out does, with a write on each mix that every node shows. */
-    private static void move(ProcessCluster from, ProcessCluster to, Nodes all, JoinStream joins) throws Exception {
+    private void move(ProcessCluster from, ProcessCluster to, JoinStream joins, Runnable onEachMix) throws Exception {
         for (String nodeId : from.runningNodeIds()) {
             from.terminate(nodeId);
             assertThat(from.exitStatus(nodeId)).isIn(0, 143);
@@ -105,6 +220,7 @@ class UpgradeSoak {
             for (NodeApi node : all.apis()) {
                 assertThat(node.get(KEY).text()).isEqualTo(value);
             }
+            onEachMix.run();
         }
     }
 }
