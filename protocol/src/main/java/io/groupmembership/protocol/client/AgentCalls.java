@@ -64,13 +64,21 @@ final class AgentCalls {
     }
 
     /** Tells the agent that this reader has stopped leading. */
-    void acknowledge(String receipt) throws IOException {
-        send("POST", reader + "&acknowledge=" + receipt, LIMIT_MILLIS);
+    void acknowledge(String receipt) {
+        giveBack("POST", reader + "&acknowledge=" + receipt);
     }
 
     /** Gives back this reader's promise, and ends its stream. */
-    void close() throws IOException {
-        send("DELETE", reader, LIMIT_MILLIS);
+    void close() {
+        giveBack("DELETE", reader);
+    }
+
+    private void giveBack(String method, String query) {
+        try {
+            send(method, query, LIMIT_MILLIS);
+        } catch (IOException e) {
+            // the agent is gone or too old, so the promise runs out
+        }
     }
 
     void drain(boolean drained) throws IOException {

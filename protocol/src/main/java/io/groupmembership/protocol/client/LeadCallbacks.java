@@ -1,7 +1,6 @@
 package io.groupmembership.protocol.client;
 
 import io.groupmembership.protocol.clock.LeaseClock;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -73,12 +72,8 @@ final class LeadCallbacks {
                 awaitNews();
             }
         }
-        try {
-            if (!failed) {
-                agent.close();
-            }
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "the promise was not given back, and runs out", e);
+        if (!failed) {
+            agent.close();
         }
     }
 
@@ -94,7 +89,8 @@ final class LeadCallbacks {
             return true;
         }
         if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed) {
-            acknowledge(wanted);
+            acknowledged = wanted;
+            agent.acknowledge(wanted);
             return true;
         }
         if (before == 0 && token != 0) {
@@ -103,15 +99,6 @@ final class LeadCallbacks {
             return true;
         }
         return false;
-    }
-
-    private void acknowledge(String wanted) {
-        acknowledged = wanted;
-        try {
-            agent.acknowledge(wanted);
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "the promise was not given back, and runs out", e);
-        }
     }
 
     private static boolean call(Runnable callback) {

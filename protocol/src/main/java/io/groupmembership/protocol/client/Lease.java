@@ -77,6 +77,8 @@ public final class Lease implements AutoCloseable {
     private volatile Term drained = NONE;
 
     private volatile boolean closed;
+    /** Used only by the refreshing thread. */
+    private boolean hasLed;
 
     private Lease(URI agent, Optional<Listener> listener) {
         BootClock bootClock = BootClock.system();
@@ -178,7 +180,12 @@ public final class Lease implements AutoCloseable {
                 .map(self -> new Term(self.incarnation(), self.leaseEndsNanos(), self.leader()))
                 .orElse(NONE);
         synchronized (this) {
+            hasLed |= next.leads && !closed;
             term = closed ? NONE : next;
+        }
+        if (closed && next.leads && !hasLed) {
+            // the agent has got this request only after the one to close
+            agent.close();
         }
         callbacks.ifPresent(one -> one.changed(SelfAnswer.receipt(json)));
         return !closed;
@@ -206,10 +213,6 @@ public final class Lease implements AutoCloseable {
             callbacks.get().close(CLOSE_LIMIT.plusNanos(leftNanos));
             return;
         }
-        try {
-            agent.close();
-        } catch (IOException e) {
-            // the promise runs out
-        }
+        agent.close();
     }
 }
