@@ -65,7 +65,7 @@ class Client extends Actor {
     }
 
     /** @param isNew whether it has another incarnation than before */
-    void joined(long view, boolean isNew) {}
+    void joined(Result.Joined answer, boolean isNew) {}
 
     /** @param intervalNanos 0 in a confirmation */
     void heardOf(long view, long intervalNanos) {}
@@ -139,7 +139,7 @@ class Client extends Actor {
                 simulation.checks.answered(in.incarnation(), asked);
                 boolean isNew = heartbeat.adopt(in.incarnation());
                 if (heartbeat.holds(in.incarnation())) {
-                    joined(in.view(), isNew);
+                    joined(in, isNew);
                 }
                 if (isNew) {
                     simulation.checks.adopted(this);

@@ -40,6 +40,7 @@ final class LeadAgent extends Client {
     private StreamLag lag = new StreamLag(0);
     private @Nullable ViewStream stream;
     private long knownView;
+    private boolean fullViewNeeded;
     private long leaseEndsNanos;
     private Step sent = new Step.Nothing();
     private long sentNanos;
@@ -104,14 +105,15 @@ final class LeadAgent extends Client {
     // ---- the membership
 
     @Override
-    void joined(long view, boolean isNew) {
+    void joined(Result.Joined answer, boolean isNew) {
         if (isNew) {
             candidacy = simulation.newCandidacy(heartbeat.incarnation(), this::clockNow);
             lag = simulation.parts.streamLag(clockNow());
-            knownView = view - 1;
+            knownView = answer.view() - 1;
+            fullViewNeeded = !answer.created();
             sent = new Step.Nothing();
         } else if (simulation.parts.repeatedJoinSkipsViews()) {
-            knownView = Math.max(knownView, view);
+            knownView = Math.max(knownView, answer.view());
             lag.reached(knownView);
         }
         follow(anyNode());
@@ -165,7 +167,7 @@ final class LeadAgent extends Client {
     private void follow(Node node) {
         closeStream();
         lag.progressed(clockNow());
-        stream = new ViewStream(simulation, this, node, knownView);
+        stream = new ViewStream(simulation, this, node, fullViewNeeded ? -1 : knownView);
         stream.open();
     }
 
@@ -204,6 +206,7 @@ final class LeadAgent extends Client {
             anew();
         } else {
             knownView = event.view();
+            fullViewNeeded = false;
             event.own().ifPresent(own -> candidacy.listed(own.isHeldBack(), own.leadOrder()));
             candidacy.saw(event.view(), event.leads());
             lag.reached(event.view());

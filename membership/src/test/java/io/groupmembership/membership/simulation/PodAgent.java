@@ -42,7 +42,7 @@ final class PodAgent extends Client {
     }
 
     @Override
-    void joined(long view, boolean isNew) {
+    void joined(Result.Joined answer, boolean isNew) {
         if (isNew) {
             pod.adopted(this, askedNanos);
         }

@@ -161,11 +161,14 @@ public final class LocalApi implements Closeable {
     private boolean opens(HttpCall call, NodeRequest request) {
         try {
             call.send(request, CONNECT_LIMIT, NODE_LIMIT);
-            return call.status() < 500 && call.status() != 429;
+            if (call.status() < 500 && call.status() != 429) {
+                return true;
+            }
         } catch (IOException e) {
-            nodes.failed(call.node());
-            return false;
+            // like a refusal
         }
+        nodes.failed(call.node());
+        return false;
     }
 
     /** Forwards a node's stream, with the agent's own events in between. */

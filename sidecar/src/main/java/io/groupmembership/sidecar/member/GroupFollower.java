@@ -73,7 +73,6 @@ final class GroupFollower {
     private volatile boolean overtaken;
     private volatile boolean moving;
 
-    /** @param firstView the first view with this incarnation */
     GroupFollower(
             NodeList nodes,
             GroupPath path,
@@ -81,17 +80,18 @@ final class GroupFollower {
             StopRequest stop,
             ErrorLines errors,
             RandomGenerator random,
-            long incarnation,
-            long firstView) {
+            JoinLoop.Outcome.Joined joined) {
         this.nodes = nodes;
         this.path = path;
         this.board = board;
         this.stop = stop;
         this.errors = errors;
         this.backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
-        this.incarnation = incarnation;
+        this.incarnation = joined.membership().incarnation();
         this.lead = new Lead(nodes, path.membership(incarnation), board, errors, random);
-        this.knownView = Math.max(0, firstView - 1);
+        this.knownView = Math.max(0, joined.membership().view() - 1);
+        // otherwise the stream could begin after a change of this member
+        this.fullViewNeeded = !joined.isFirstView();
         synchronized (board) {
             this.lag = board.lag();
         }

@@ -26,8 +26,12 @@ public sealed interface JoinDecision {
     /** The longest wait that a node can ask for with Retry-After. */
     Duration LONGEST_RETRY_AFTER = Duration.ofSeconds(30);
 
-    /** The response contains a membership. */
-    record Adopt() implements JoinDecision {}
+    /**
+     * The response contains a membership.
+     *
+     * @param created false if the instance was a member already
+     */
+    record Adopt(boolean created) implements JoinDecision {}
 
     /** Repeat the request to the same node after this time. */
     record Await(Duration time) implements JoinDecision {}
@@ -63,7 +67,7 @@ public sealed interface JoinDecision {
      */
     static JoinDecision of(int status, Optional<Duration> retryAfter, Problem problem, long highestHeld) {
         if (isAccepted(status)) {
-            return new Adopt();
+            return new Adopt(status == 201);
         }
         Duration asked = retryAfter.orElse(Duration.ZERO);
         Duration wait = asked.compareTo(LONGEST_RETRY_AFTER) > 0 ? LONGEST_RETRY_AFTER : asked;

@@ -53,8 +53,9 @@ public final class JoinLoop {
          * The member has joined.
          *
          * @param askedNanos when this instance first sent the accepted request, by the boot clock
+         * @param isFirstView whether the answer names the view in which the member joined, and not a later one
          */
-        record Joined(JoinResponse membership, long askedNanos) implements Outcome {}
+        record Joined(JoinResponse membership, long askedNanos, boolean isFirstView) implements Outcome {}
 
         /** The membership of this instance has ended. */
         record InstanceEnded() implements Outcome {}
@@ -168,7 +169,8 @@ public final class JoinLoop {
             uncertain |= answer.uncertain;
             waits = answer.decision instanceof JoinDecision.Await;
             if (answer.membership != null) {
-                return new Outcome.Joined(answer.membership, when.bootNanos);
+                return new Outcome.Joined(
+                        answer.membership, when.bootNanos, answer.decision.equals(new JoinDecision.Adopt(true)));
             }
             switch (answer.decision) {
                 case JoinDecision.Refused refused -> {
@@ -301,7 +303,8 @@ public final class JoinLoop {
             call.send(NodeRequest.write("POST", path.join(), key, body), CONNECT_LIMIT, ATTEMPT_LIMIT);
             ByteArrayInputStream answer = new ByteArrayInputStream(call.bodyOfAtMost(ANSWER_BYTES));
             if (JoinDecision.isAccepted(call.status())) {
-                return new Answer(ClusterJson.joinResponse(answer), new JoinDecision.Adopt(), true, false);
+                return new Answer(
+                        ClusterJson.joinResponse(answer), new JoinDecision.Adopt(call.status() == 201), true, false);
             }
             Problem problem = ClusterJson.problem(call.status(), answer);
             boolean refused = call.status() < 500 || SURELY_REFUSED.contains(problem.type());

@@ -228,7 +228,7 @@ public final class Membership {
             member = true;
             board.readers().lending().accepted(in.askedNanos());
             board.admitted(highestHeld, membership.view(), membership.monitor());
-            follower = new GroupFollower(nodes, path, board, stop, errors, random, highestHeld, membership.view());
+            follower = new GroupFollower(nodes, path, board, stop, errors, random, in);
         }
         Optional<HeartbeatKey> key = key(membership.heartbeat());
         if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {

@@ -19,7 +19,7 @@ class JoinDecisionTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 201})
     void anAcceptedJoinIsAdopted(int status) {
-        assertThat(decide(status, null, null, 0)).isEqualTo(new JoinDecision.Adopt());
+        assertThat(decide(status, null, null, 0)).isEqualTo(new JoinDecision.Adopt(status == 201));
     }
 
     @Test

@@ -160,6 +160,19 @@ class MembershipTest {
     }
 
     @Test
+    void aMemberThatLearnsOfItsAdmissionLateAsksForAFullView() {
+        node.onJoin(Answer.of(200, FakeNode.joined(17, 9)));
+        start(node.address());
+        await().until(() -> node.watchesSeen().size() == 1);
+        assertThat(node.watchesSeen().getFirst().lastEventId()).isNull();
+
+        node.event("snapshot", 9, FakeNode.view(9, "b", "a", 17).replace("\"fenced\":true", "\"leadOrder\":0"));
+
+        await().until(() -> !node.amendments().isEmpty());
+        assertThat(node.amendments().getFirst().body()).isEqualTo("{\"lead\":true}");
+    }
+
+    @Test
     void anAgentJoinsFollowsTheViewsAndLeaves() throws Exception {
         node.onJoinAdmit(17, 3);
         start(node.address());
