@@ -5,9 +5,11 @@ import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class MemberNemesis {
     private static final List<String> TYPE = List.of("Content-Type", "application/json");
+    private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
 
     private enum Strike {
         DRAIN,
@@ -48,7 +51,7 @@ final class MemberNemesis {
     void run() throws IOException, InterruptedException {
         do {
             undrainAll();
-            rest(100, 1_500);
+            rest(100, 1_000);
             strikeOneMember();
             for (Candidate candidate : candidates.all()) {
                 candidate.revive();
@@ -63,7 +66,7 @@ final class MemberNemesis {
     private void strikeOneMember() throws IOException, InterruptedException {
         List<Candidate> all = candidates.all();
         Candidate any = all.get(random.nextInt(all.size()));
-        Candidate target = random.nextInt(5) > 0 ? candidates.lastLeader().orElse(any) : any;
+        Candidate target = random.nextInt(5) > 0 ? awaitLeader().orElse(any) : any;
         List<Strike> left = new ArrayList<>(List.of(Strike.values()));
         for (int count = 1 + random.nextInt(3); count > 0 && stopped.getCount() > 0; count--) {
             Strike strike = left.remove(random.nextInt(left.size()));
@@ -72,6 +75,16 @@ final class MemberNemesis {
             // the next strike meets a handover in progress; the last one may or may not outlast the lease
             rest(0, count > 1 ? 800 : 4_500);
         }
+    }
+
+    /** A strike tests most if it meets a leader. But nobody leads while the nodes have no majority. */
+    private Optional<Candidate> awaitLeader() throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + LEADER_LIMIT.toNanos();
+        Optional<Candidate> leader = candidates.believedLeader();
+        while (leader.isEmpty() && System.nanoTime() - endNanos < 0 && !stopped.await(50, TimeUnit.MILLISECONDS)) {
+            leader = candidates.believedLeader();
+        }
+        return leader;
     }
 
     private void strike(Strike strike, Candidate target) throws IOException, InterruptedException {

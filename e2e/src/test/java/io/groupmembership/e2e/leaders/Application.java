@@ -120,6 +120,10 @@ public final class Application {
                 && beliefs.latest(1).stream().anyMatch(belief -> belief.token() == token);
     }
 
+    Optional<Long> leadership() {
+        return leases.getFirst().leadership();
+    }
+
     /** Drains its own member, through the agent. */
     public void drain() throws IOException {
         leases.getFirst().drain();

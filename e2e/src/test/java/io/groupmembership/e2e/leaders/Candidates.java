@@ -76,9 +76,16 @@ public final class Candidates implements Started.Part {
 
     // ---- what the applications believed
 
-    /** The member whose application was the last to learn that it leads. Asks no node. */
-    public Optional<Candidate> lastLeader() {
-        return beliefs.latest(1).stream().findFirst().map(belief -> named(belief.memberId()));
+    /** The member whose application leads now, unless that is left over from an earlier agent. Asks no node. */
+    public Optional<Candidate> believedLeader() throws IOException {
+        for (Candidate candidate : all) {
+            long token = candidate.application().leadership().orElse(0L);
+            long incarnation = token == 0 ? 0 : candidate.agent().lastIncarnation();
+            if (incarnation != 0 && token >= incarnation) {
+                return Optional.of(candidate);
+            }
+        }
+        return Optional.empty();
     }
 
     public int handovers() {
