@@ -62,6 +62,7 @@ final class PeerQuestions implements AutoCloseable {
             .build();
 
     private final byte[] groupId;
+    private final long silenceLimitNanos;
     private final @Nullable SslContext tls;
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
     private final Thread late = Thread.ofVirtual().name("peer-questions").unstarted(this::failLate);
@@ -70,6 +71,12 @@ final class PeerQuestions implements AutoCloseable {
     private volatile boolean resting;
 
     PeerQuestions(RaftGroupId groupId, Optional<ReloadingTls> tls) {
+        this(groupId, tls, Duration.ofMillis(SILENT_MILLIS));
+    }
+
+    /** @param silenceLimit how long a connection may stay without an answer */
+    PeerQuestions(RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceLimit) {
+        this.silenceLimitNanos = silenceLimit.toNanos();
         this.groupId = groupId.toByteString().toByteArray();
         this.tls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(RaftTls.parameters(tls)));
         late.start();
@@ -215,7 +222,7 @@ final class PeerQuestions implements AutoCloseable {
                         .toList();
             }
             late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));
-            if (silenceNanos > TimeUnit.MILLISECONDS.toNanos(SILENT_MILLIS)) {
+            if (silenceNanos > silenceLimitNanos) {
                 end(Status.DEADLINE_EXCEEDED);
             }
         }

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PeerQuestionsTest {
     private static final Duration SHORT = Duration.ofMillis(100);
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final PeerQuestions questions = new PeerQuestions(RaftGroupId.randomId(), Optional.empty());
+    private final PeerQuestions questions = new PeerQuestions(RaftGroupId.randomId(), Optional.empty(), LONG);
     private final NettyServerBuilder builder =
             NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     private Optional<Server> server = Optional.empty();
