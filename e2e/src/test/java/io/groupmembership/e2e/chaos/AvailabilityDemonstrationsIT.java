@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is lost with a majority, and what is not. {@code docs/demonstrations.md} shows the same by hand. */
+/** What is lost with a majority, and what is not. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 class AvailabilityDemonstrationsIT {
     private static final int KEYS = 20;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes come and go, one at a time. {@code docs/demonstrations.md} shows the same by hand. */
+/** Nodes come and go, one at a time. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 class ConfigurationDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who leads, and who can't. {@code docs/demonstrations.md} shows the same by hand. */
+/** Who leads, and who can't. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 class ElectionDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

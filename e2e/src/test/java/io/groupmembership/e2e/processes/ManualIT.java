@@ -25,7 +25,7 @@ class ManualIT {
     void oneReaderTakesTheFirstStepsCallsTheApiAndRestoresABackup() throws Exception {
         OwnMachine machine = OwnMachine.start(directory);
         Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
-        for (List<ManualCommand> block : ManualCommand.below(Home.PATH.resolve("README.md"), "Start")) {
+        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("start.md"), "Run a cluster")) {
             terminal(machine).type(block);
         }
 
@@ -39,7 +39,7 @@ class ManualIT {
         }
 
         terminal.type(new ManualCommand("./gm kv put greeting hello", "greeting: version 1"));
-        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("operations.md"), "Backup and restore")) {
+        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("backup.md"), "Example")) {
             terminal.type(block);
         }
     }

@@ -17,8 +17,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The settings of Ratis. If a setting differs from Ratis's default, its comment says why. {@code docs/architecture.md}
- * lists the problems, and the tests that show them.
+ * The settings of Ratis. If a setting differs from Ratis's default, its comment says why.
+ * {@code docs/internals/ratis.md} lists the problems, and the tests that show them.
  */
 final class RaftSettings {
     /** The largest log entry: a batch of joins from the largest request body, with its stamp. */
