@@ -34,7 +34,18 @@ public enum FormatLevel {
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
-            default -> LEASES;
+            // no default, so that a new command can't reach older nodes by mistake
+            case Command.Leave _,
+                    Command.Withdraw _,
+                    Command.Remove _,
+                    Command.Revoke _,
+                    Command.PutPolicy _,
+                    Command.KvPut _,
+                    Command.KvDelete _,
+                    Command.NodeUp _,
+                    Command.NodeDown _,
+                    Command.Tick _,
+                    Command.Assign _ -> LEASES;
         };
     }
 

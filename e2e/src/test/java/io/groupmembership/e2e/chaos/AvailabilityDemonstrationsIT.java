@@ -20,12 +20,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is lost with a majority, and what is not. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
+@Tag("long")
 class AvailabilityDemonstrationsIT {
     private static final int KEYS = 20;
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * lead one after the other.
  */
 @ExtendWith(Started.class)
+@Tag("long")
 class ChaosIT {
     /** Of a long run: half of them for the faults one by one, half for all. */
     private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("gm.minutes", 0));

@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go, one at a time. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
+@Tag("long")
 class ConfigurationDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int FIVE = 5;

@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who leads, and who can't. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
+@Tag("long")
 class ElectionDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int ROUNDS = Boolean.getBoolean("gm.soak") ? 3 : 1;

@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For how long no write is acknowledged when leaders go and the configuration changes. */
 @ExtendWith(Started.class)
+@Tag("long")
 class GapIT {
     private static final boolean SOAK = Boolean.getBoolean("gm.soak");
     private static final int RUNS = SOAK ? 30 : 1;

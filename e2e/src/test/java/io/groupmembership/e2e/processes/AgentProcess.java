@@ -129,6 +129,14 @@ public final class AgentProcess implements Started.Part {
         return Files.readString(output);
     }
 
+    /** The first word of each line of output, except for the lines about the lead. */
+    List<String> states() throws IOException {
+        return output().lines()
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .filter(word -> !word.endsWith("leading"))
+                .toList();
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }

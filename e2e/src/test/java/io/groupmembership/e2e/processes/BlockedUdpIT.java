@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A packet filter drops the heartbeats of one agent: what goes over TCP still comes through. */
 @ExtendWith(Started.class)
+@Tag("long")
 class BlockedUdpIT {
     /** Three leases of a quick group. */
     private static final Duration LONGER_THAN_A_REMOVAL = Duration.ofSeconds(9);

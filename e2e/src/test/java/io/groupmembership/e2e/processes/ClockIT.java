@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clocks that are set, and machines that were suspended, as one process sees them. */
 @ExtendWith(Started.class)
+@Tag("long")
 class ClockIT {
     private static final Duration LONGER_THAN_A_REMOVAL = Duration.ofSeconds(5);
 
@@ -80,8 +82,7 @@ class ClockIT {
                                 .filter(line -> line.startsWith("member "))
                                 .count()
                         == 2);
-        assertThat(sleeper.output().lines().map(line -> line.substring(0, line.indexOf(' '))))
-                .containsExactly("joining", "admitted", "member", "fenced", "member");
+        assertThat(sleeper.states()).containsExactly("joining", "admitted", "member", "fenced", "member");
         assertThat(sleeper.incarnation()).isEqualTo(incarnation);
     }
 

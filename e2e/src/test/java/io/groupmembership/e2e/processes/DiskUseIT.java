@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node keeps does not grow with what has happened: old segments and old snapshots go. */
 @ExtendWith(Started.class)
+@Tag("long")
 class DiskUseIT {
     private static final int SNAPSHOT_ENTRIES = 200;
 

@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A full disk makes a node stop acknowledging, never forget. */
 @ExtendWith(Started.class)
+@Tag("long")
 class FullDiskIT {
     private static final int CANNOT_GO_ON = 5;
     private static final int DISK_MEGABYTES = 64;

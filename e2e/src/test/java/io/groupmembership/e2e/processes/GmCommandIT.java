@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people type, from the launcher to the nodes that it starts. */
 @ExtendWith(Started.class)
+@Tag("long")
 class GmCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -30,12 +30,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster change while it is used: by {@code gm nodes}, in the cluster of {@code gm up} and elsewhere. */
 @ExtendWith(Started.class)
+@Tag("long")
 class NodesCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

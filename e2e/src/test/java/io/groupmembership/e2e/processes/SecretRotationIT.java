@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The secret that heartbeats are sealed with is changed while members live, and nothing is started again. */
 @ExtendWith(Started.class)
+@Tag("long")
 class SecretRotationIT {
     private static final int AGENTS = Boolean.getBoolean("gm.soak") ? 200 : 4;
 
@@ -62,7 +64,7 @@ class SecretRotationIT {
                 .until(() -> Group.incarnations(group.view()).equals(before));
         assertThat(group.view().get("view").asLong()).isEqualTo(view);
         for (AgentProcess agent : agents) {
-            assertThat(agent.output().lines().map(line -> line.substring(0, line.indexOf(' '))))
+            assertThat(agent.states())
                     .as("once a member, and never fenced")
                     .containsExactly("joining", "admitted", "member");
         }

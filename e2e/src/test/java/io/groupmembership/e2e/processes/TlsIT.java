@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CA and all certificates are changed while nodes and members live, and nothing is started again. */
 @ExtendWith(Started.class)
+@Tag("long")
 class TlsIT {
     private static final int AGENTS = Boolean.getBoolean("gm.soak") ? 200 : 3;
     private static final Duration LIFE = Duration.ofDays(30);
@@ -128,7 +130,7 @@ class TlsIT {
         assertThat(cluster.runningNodeIds()).containsExactlyElementsOf(cluster.nodeIds());
         for (AgentProcess agent : agents) {
             assertThat(agent.isAlive()).isTrue();
-            assertThat(agent.output().lines().map(line -> line.substring(0, line.indexOf(' '))))
+            assertThat(agent.states())
                     .as("once a member, and never fenced")
                     .containsExactly("joining", "admitted", "member");
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulator finds faults: each rule that is broken breaks a property within so many seeds. */
-@Tag("slow")
+@Tag("long")
 class MutationTest {
     static List<Mutation> mutations() {
         return Mutation.all();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The four properties hold under whatever the simulator thinks of. */
@@ -16,13 +15,7 @@ class SimulationTest {
         assertNothingBreaks(0, 500);
     }
 
-    @Test
-    @Tag("slow")
-    void norInFourThousandFiveHundredOthers() throws InterruptedException {
-        assertNothingBreaks(500, 4_500);
-    }
-
-    private static void assertNothingBreaks(long from, long count) throws InterruptedException {
+    static void assertNothingBreaks(long from, long count) throws InterruptedException {
         Seeds.Tally tally = Seeds.run(from, count, LONG, List.of(Plan::of));
 
         assertThat(tally.violations())

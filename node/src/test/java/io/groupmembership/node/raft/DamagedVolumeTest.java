@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every file of a volume, damaged in every way: the node starts with all that it had acknowledged, or it does not start
  * and says why. It has no other nodes to get anything from, so what is lost here stays lost.
  */
-@Tag("slow")
+@Tag("long")
 class DamagedVolumeTest {
     private static final String NODE = "node-1";
     private static final int CONFIGURATION = 3;

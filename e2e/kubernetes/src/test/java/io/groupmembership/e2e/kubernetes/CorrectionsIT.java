@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Kubernetes can't do for a cluster is in its status, and correcting the cluster or its surroundings is all it takes. */
+@Tag("long")
 class CorrectionsIT {
     @Test
     void aStorageClassThatDoesNotExist() {

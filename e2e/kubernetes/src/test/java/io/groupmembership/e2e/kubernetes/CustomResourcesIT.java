@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every rule of the custom resources, as the API server carries it out. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class CustomResourcesIT {
     private static final Path FIXTURES =
             Path.of(System.getProperty("gm.home", "..")).toAbsolutePath().resolve("crds/src/test/resources/fixtures");

@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The charts are what the manifests are, and an API server that has the manifests takes them as no change. */
+@Tag("long")
 class HelmIT {
     private static final String SYSTEM = "groupmembership-system";
     private static final String OPERATOR = "Deployment/groupmembership-operator";

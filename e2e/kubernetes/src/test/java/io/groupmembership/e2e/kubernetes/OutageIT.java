@@ -16,11 +16,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** All nodes and the operator are away for a while: what there is goes on, what is new waits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class OutageIT {
     /** Three leases long, so that whoever counts silence against members would have removed them. */
     private static final Duration OUTAGE = Duration.ofSeconds(45);

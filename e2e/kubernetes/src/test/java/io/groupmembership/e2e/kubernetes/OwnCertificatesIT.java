@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose certificates somebody else makes, as cert-manager would: here it is {@code gm certs}. */
+@Tag("long")
 class OwnCertificatesIT {
     @TempDir
     private Path directory = Path.of("");

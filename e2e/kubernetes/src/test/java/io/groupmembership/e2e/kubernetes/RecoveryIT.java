@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three volumes of a cluster with everything at its default are wiped, and a person recovers it with gm. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class RecoveryIT {
     /** Incarnations and views of the first recovery epoch are larger, those from before are smaller. */
     private static final long EPOCH_1 = 1L << 40;

@@ -33,12 +33,14 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of which nothing is said but how many nodes it has: nobody joins, reads or removes who may not. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class SecureClusterIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FORGED = 20;
