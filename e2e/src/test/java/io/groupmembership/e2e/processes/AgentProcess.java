@@ -129,9 +129,10 @@ public final class AgentProcess implements Started.Part {
         return Files.readString(output);
     }
 
-    /** The first word of each line of output, except for the lines about the lead. */
+    /** The first word of each line of output, except for those about the lead, and about a stream that was slow. */
     List<String> states() throws IOException {
         return output().lines()
+                .filter(line -> !line.contains("the event stream is behind"))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .filter(word -> !word.endsWith("leading"))
                 .toList();

@@ -161,6 +161,8 @@ final class GroupFollower {
                 boolean behind;
                 boolean isVoid;
                 synchronized (board) {
+                    // after a pause, the end of the lease comes before any other output
+                    board.fenceIfOver();
                     version = board.version();
                     leftNanos = lag.leftNanos(board.nanos());
                     behind = lag.isBehind();
