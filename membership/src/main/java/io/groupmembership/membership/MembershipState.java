@@ -242,7 +242,7 @@ public final class MembershipState {
     }
 
     /**
-     * Whether the cluster has begun anew, by a restore or a forced recovery, and no member with a lease has joined
+     * Whether the cluster was restored or recovered, and no member with a lease has joined
      * since. Then members of the earlier cluster may still hold leases that this state knows nothing of. So a node
      * admits no member with a lease until it has run for {@link #longestLeaseMillis}. Takes time proportional to the
      * number of members.
