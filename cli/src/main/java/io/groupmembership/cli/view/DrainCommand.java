@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
                 "Stop sending work to a member: it stays in its group, but can't lead it, and leaves its Service.",
         footer = {
             "",
-            "If the member leads, it keeps the lead until its application has confirmed that it has",
-            "stopped, or until its lease ends: within 15 seconds by default.",
+            "If the member leads, it keeps the lead until its application has confirmed",
+            "that it has stopped, or until its lease ends: 15 s at most by default.",
             "",
             "Example: gm drain payments payments-2",
             "         gm drain payments payments-2 --undo"
@@ -72,8 +72,8 @@ public final class DrainCommand implements Callable<Integer> {
         } else if (amended.leadOrder() != 0) {
             invocation
                     .out()
-                    .println(
-                            member + " is drained. It leads " + group + " until its application has been told to stop");
+                    .println(member + " is drained. It leads " + group
+                            + " until its application has stopped leading, or its lease ends");
         } else {
             invocation.out().println(member + " is drained");
         }

@@ -73,6 +73,12 @@ final class RemovalTextTest {
     }
 
     @Test
+    void aRecoveryIsNamedAsTheCause() {
+        assertThat(text("evicted", null, List.of(new Removal.Probe("recovery", "log", "join again")), Map.of()))
+                .startsWith("b was removed from default/g in view 4: the cluster was recovered from one node\n");
+    }
+
+    @Test
     void aRevokedMemberWasWaitedFor() {
         assertThat(text(
                         "evicted",
@@ -80,7 +86,7 @@ final class RemovalTextTest {
                         List.of(new Removal.Probe("node-2", "lease", "waited for the revoked lease to expire")),
                         Map.of("leaseOverMillis", 20L)))
                 .isEqualTo("""
-                        b was removed from default/g in view 4: a request removed it, such as gm leave
+                        b was removed from default/g in view 4: a request removed it, such as gm leave or a goodbye before its application had stopped
 
                         INCARNATION    9
                         REASON         evicted

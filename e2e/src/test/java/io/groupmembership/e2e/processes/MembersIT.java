@@ -162,7 +162,8 @@ class MembersIT {
 
         // then
         assertThat(drained.out())
-                .isEqualTo("a is drained. It leads drained until its application has been told to stop\n");
+                .isEqualTo(
+                        "a is drained. It leads drained until its application has stopped leading, or its lease ends\n");
         JsonNode handed = group.awaitView(
                 "another leader", view -> view.get("leader").asText().equals("b"));
         assertThat(Group.incarnations(handed)).isEqualTo(Map.of("a", before, "b", other));

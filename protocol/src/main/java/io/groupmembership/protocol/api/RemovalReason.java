@@ -22,9 +22,13 @@ public final class RemovalReason {
     }
 
     private static String evicted(Removal removal) {
+        if (removal.probes().stream()
+                .anyMatch(probe -> probe.by().equals("recovery") && probe.path().equals("log"))) {
+            return "the cluster was recovered from one node";
+        }
         return removal.probes().stream().anyMatch(probe -> probe.path().equals("backup"))
                 ? "the cluster was restored from a backup"
-                : "a request removed it, such as gm leave";
+                : "a request removed it, such as gm leave or a goodbye before its application had stopped";
     }
 
     private static String crashed(Removal removal) {

@@ -136,7 +136,7 @@ final class SelfApi {
                 boolean member = self.state() == MemberState.MEMBER;
                 answer.refuse(
                         503,
-                        member ? "no-leader" : "no-member",
+                        member ? "not-leading" : "no-member",
                         member
                                 ? "the member does not lead after " + timeout.toSeconds() + " s"
                                 : "the agent is not a member now, but "
