@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  */
 public class Lending {
     /** How far the least precise boot clock may be ahead. */
-    private static final long CLOCK_STEP_NANOS = 10_000_000;
+    static final long CLOCK_STEP_NANOS = 10_000_000;
 
     private volatile long sinceNanos;
     private volatile OptionalLong boundNanos = OptionalLong.empty();

@@ -21,9 +21,6 @@ public class Promises {
     /** The promises of further readers count as unnamed ones. */
     static final int MAX_READERS = 1_000;
 
-    /** How far the least precise boot clock may be ahead of a reader's. */
-    private static final long CLOCK_STEP_NANOS = 10_000_000;
-
     public record Promise(long token, long endNanos) {}
 
     /** The latest promise to each reader. It ends last, because a lease never gets shorter. */
@@ -33,7 +30,7 @@ public class Promises {
     public void make(String reader, long token, long untilNanos, long nowNanos) {
         dropExpired(nowNanos);
         boolean hasRoom = promises.size() < MAX_READERS || promises.containsKey(reader);
-        promises.put(hasRoom ? reader : UNNAMED, new Promise(token, untilNanos + CLOCK_STEP_NANOS));
+        promises.put(hasRoom ? reader : UNNAMED, new Promise(token, untilNanos + Lending.CLOCK_STEP_NANOS));
     }
 
     /** The latest promise that this reader may still rely on. */
