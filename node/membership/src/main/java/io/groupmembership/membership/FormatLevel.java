@@ -15,10 +15,12 @@ public enum FormatLevel {
     /** A request to give up the lead names its token, and a forced recovery renews all tokens. */
     TOKENS(3, 4),
     /** The state itself keeps members, with their changes, and a group can be deleted. */
-    KEEPING(4, 5);
+    KEEPING(4, 5),
+    /** Writes can be conditional on a leader's token, and a member can stand by. */
+    CONDITIONS(5, 6);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = KEEPING;
+    public static final FormatLevel LATEST = CONDITIONS;
 
     private final int number;
     private final int snapshotVersion;

@@ -7,6 +7,7 @@ import io.groupmembership.membership.Command.Target;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.KvCondition;
@@ -181,6 +182,12 @@ final class Formats {
     static MembershipState stateWithKeeping() {
         MembershipState state = stateWithTokens();
         List<Result> ignored = state.apply(entryWithKeeping(), 9, EventSink.NONE);
+        return state;
+    }
+
+    static MembershipState stateWithConditions() {
+        MembershipState state = stateWithKeeping();
+        state.raiseLevel(FormatLevel.CONDITIONS);
         return state;
     }
 

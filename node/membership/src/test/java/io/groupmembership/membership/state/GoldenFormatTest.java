@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
@@ -145,6 +146,16 @@ class GoldenFormatTest {
 
         assertThat(hex(TestCluster.snapshot(Formats.stateWithKeeping()))).isEqualTo(golden);
         assertThat(Facts.of(TestCluster.restore(bytes(golden)))).isEqualTo(Facts.of(Formats.stateWithKeeping()));
+    }
+
+    @Test
+    void aSnapshotWithConditionsHasTheBytesOfVersionSix() throws IOException {
+        String golden = golden("snapshot-v6.hex");
+        MembershipState restored = TestCluster.restore(bytes(golden));
+
+        assertThat(hex(TestCluster.snapshot(Formats.stateWithConditions()))).isEqualTo(golden);
+        assertThat(Facts.of(restored)).isEqualTo(Facts.of(Formats.stateWithConditions()));
+        assertThat(restored.level()).isEqualTo(FormatLevel.CONDITIONS);
     }
 
     @Test
