@@ -1,30 +1,23 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.sidecar.AgentOptions.OnFence;
-import io.groupmembership.sidecar.command.ChildCommand;
 import io.groupmembership.sidecar.command.Signals;
+import io.groupmembership.sidecar.command.Supervision;
 import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.ExitCode;
 import io.groupmembership.sidecar.member.Membership;
-import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the agent's process: the membership on a thread of its own, and the command if there is one.
+ * Runs the agent's process: the membership on a thread of its own, and the command as its {@link Supervision} says.
  *
  * <ul>
- *   <li>The command starts once the membership is confirmed. Later incarnations don't start it again.
- *   <li>If the member is fenced, the command gets a signal or is stopped, as the options say.
- *   <li>Signals go to the command. If there is none, or it does not run yet, the agent leaves and exits.
- *   <li>When the command ends, the member leaves, and the agent exits with the command's exit code.
+ *   <li>When the command is over, the member leaves, and the agent exits with the command's exit code.
  *   <li>When the membership has ended for good, the command is stopped with all processes that it has started, because
  *       none of them may continue as a member.
  * </ul>
@@ -32,13 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread handles all events, one after the other.
  */
 final class Agent implements StatusBoard.Listener {
-    static final int LEFT = 0;
-    static final int REFUSED = 1;
-    static final int USAGE = 2;
-    static final int TAKEN_AWAY = 3;
-
-    static final Duration OUTPUT_LIMIT = Duration.ofMillis(500);
-
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
     private static final int MAX_HAPPENINGS = 64;
 
@@ -48,24 +34,23 @@ final class Agent implements StatusBoard.Listener {
         Membership.Ending live();
     }
 
-    private final AgentOptions options;
     private final StopRequest stop;
     private final ErrorLines errors;
-    private final OutputLines lines;
     private final BlockingQueue<AgentEvent> happenings = new ArrayBlockingQueue<>(MAX_HAPPENINGS);
-    private @Nullable ChildCommand command;
-    private boolean fenceSignalled;
 
-    Agent(AgentOptions options, StopRequest stop, ErrorLines errors, OutputLines lines) {
-        this.options = options;
+    Agent(StopRequest stop, ErrorLines errors) {
         this.stop = stop;
         this.errors = errors;
-        this.lines = lines;
     }
 
     /** Can be called from any thread. */
     void signal(Signals signal) {
         tell(new AgentEvent.Signalled(signal));
+    }
+
+    /** Can be called from any thread. */
+    void commandEnded(int exitCode) {
+        tell(new AgentEvent.CommandEnded(exitCode));
     }
 
     @Override
@@ -79,66 +64,35 @@ final class Agent implements StatusBoard.Listener {
     }
 
     /** Runs until the end, and returns the exit code. */
-    int run(Life life) throws InterruptedException {
-        int exitCode = untilTheEnd(life);
-        if (command != null) {
-            command.dismiss();
-        }
-        return exitCode;
-    }
-
-    private int untilTheEnd(Life life) throws InterruptedException {
+    int run(Life life, Supervision command) throws InterruptedException {
         Thread.ofPlatform().name("membership").daemon().stackSize(512 * 1024).start(() -> live(life));
-        while (true) {
-            switch (happenings.take()) {
-                case AgentEvent.Believes member -> {
-                    if (command == null && !options.command().isEmpty() && !startCommand(member.incarnation())) {
-                        leave();
-                        return ChildCommand.CANNOT_START;
-                    }
-                    if (command != null && fenceSignalled) {
-                        fenceSignalled = false;
-                        pass(command, Signals.CONT);
-                    }
-                }
-                case AgentEvent.Fenced fenced -> {
-                    if (command != null && options.onFence() == OnFence.SIGNAL) {
-                        fenceSignalled = true;
-                        pass(command, Signals.USR1);
-                    }
-                    if (command != null && options.onFence() == OnFence.STOP) {
-                        command.end();
-                        leave();
-                        errors.say("the lease of " + options.memberName() + " incarnation " + fenced.incarnation()
-                                + " has run out, so its command was stopped");
-                        return TAKEN_AWAY;
-                    }
-                }
-                case AgentEvent.Signalled signalled -> {
-                    if (command == null) {
-                        leave();
-                        return options.command().isEmpty()
-                                ? LEFT
-                                : signalled.signal().exitCode();
-                    }
-                    pass(command, signalled.signal());
-                }
-                case AgentEvent.CommandEnded ended -> {
-                    if (command != null) {
-                        command.endWhatIsLeft();
-                    }
-                    leave();
-                    return ended.exitCode();
-                }
-                case AgentEvent.MembershipEnded over -> {
-                    int code = explain(over.ending());
-                    if (command != null) {
-                        command.end();
-                    }
-                    return code;
-                }
+        OptionalInt exitCode = OptionalInt.empty();
+        while (exitCode.isEmpty()) {
+            AgentEvent event = happenings.take();
+            exitCode = handle(event, command);
+            if (exitCode.isPresent() && !(event instanceof AgentEvent.MembershipEnded)) {
+                leave();
             }
         }
+        command.dismiss();
+        return exitCode.getAsInt();
+    }
+
+    private OptionalInt handle(AgentEvent event, Supervision command) throws InterruptedException {
+        return switch (event) {
+            case AgentEvent.Believes member -> command.believes(member.incarnation());
+            case AgentEvent.Fenced fenced -> command.fenced(fenced.incarnation());
+            case AgentEvent.Signalled signalled -> command.signalled(signalled.signal());
+            case AgentEvent.CommandEnded ended -> {
+                command.commandEnded();
+                yield OptionalInt.of(ended.exitCode());
+            }
+            case AgentEvent.MembershipEnded over -> {
+                int exitCode = explain(over.ending());
+                command.membershipEnded();
+                yield OptionalInt.of(exitCode);
+            }
+        };
     }
 
     private void live(Life life) {
@@ -149,34 +103,6 @@ final class Agent implements StatusBoard.Listener {
             ending = new Membership.Ending.Refused("the agent failed: " + e);
         }
         tell(new AgentEvent.MembershipEnded(ending));
-    }
-
-    private boolean startCommand(long incarnation) throws InterruptedException {
-        // on a terminal the command's output goes to the same place, so print earlier messages first
-        lines.awaitWritten(OUTPUT_LIMIT);
-        try {
-            Map<String, String> environment = new HashMap<>(Map.of(
-                    "GM_INCARNATION", Long.toString(incarnation),
-                    "GM_GROUP", options.group(),
-                    "GM_MEMBER_ID", options.memberId(),
-                    "GM_NAMESPACE", options.namespace()));
-            options.listen().ifPresent(api -> environment.put("GM_AGENT", "http://" + api));
-            command = ChildCommand.start(
-                    options.command(), environment, exitCode -> tell(new AgentEvent.CommandEnded(exitCode)));
-            stop.knowsApplication(command::hasEnded);
-            return true;
-        } catch (IOException e) {
-            errors.say("can't start the command: " + ErrorLines.describe(e));
-            return false;
-        }
-    }
-
-    private void pass(ChildCommand running, Signals signal) {
-        try {
-            running.pass(signal);
-        } catch (IOException e) {
-            errors.say(ErrorLines.describe(e));
-        }
     }
 
     /** Asks the membership to end, and waits no longer than its time limit. */
@@ -194,14 +120,18 @@ final class Agent implements StatusBoard.Listener {
 
     private int explain(Membership.Ending ending) {
         return switch (ending) {
-            case Membership.Ending.Stopped _ -> LEFT;
+            case Membership.Ending.Stopped _ -> ExitCode.LEFT;
             case Membership.Ending.Refused refused -> {
                 errors.say(refused.message());
-                yield REFUSED;
+                yield ExitCode.REFUSED;
+            }
+            case Membership.Ending.NameTaken taken -> {
+                errors.say("skipping the command, because " + taken.message());
+                yield ExitCode.SKIPPED;
             }
             case Membership.Ending.TakenAway taken -> {
                 errors.say(taken.message());
-                yield TAKEN_AWAY;
+                yield ExitCode.TAKEN_AWAY;
             }
         };
     }

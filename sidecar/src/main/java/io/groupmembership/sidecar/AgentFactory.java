@@ -3,21 +3,38 @@ package io.groupmembership.sidecar;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.MemberHash;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.sidecar.check.ApplicationHeartbeats;
+import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.check.Checker;
+import io.groupmembership.sidecar.check.Probe;
+import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.command.CommandProcesses;
+import io.groupmembership.sidecar.command.Launch;
+import io.groupmembership.sidecar.command.Supervision;
+import io.groupmembership.sidecar.command.WhileLeader;
+import io.groupmembership.sidecar.command.WhileMember;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.heartbeat.LeaseTimer;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AddressChoice;
+import io.groupmembership.sidecar.member.ApplicationState;
 import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.ExitCode;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.Heartbeats;
 import io.groupmembership.sidecar.member.JoinLoop;
 import io.groupmembership.sidecar.member.Membership;
+import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.Readers;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
@@ -26,14 +43,18 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a member's agent, according to its options. */
 record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, NodeList nodes, StatusBoard board) {
     private static final Duration PATIENCE_OF_ONE_JOIN = Duration.ofSeconds(30);
+    private static final Duration POLICY_LIMIT = Duration.ofSeconds(2);
 
     /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
     private static final Duration NOTICE = Duration.ofSeconds(10);
@@ -55,17 +76,80 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
                                 + (options.keep()
                                         ? " is removed until it answers again"
                                         : " is removed and must be joined again; with --keep, it joins again when it answers"));
-                yield Agent.LEFT;
+                yield ExitCode.LEFT;
             }
             case JoinLoop.Outcome.Refused refused -> refused(refused.message());
-            case JoinLoop.Outcome.InstanceEnded _, JoinLoop.Outcome.Succeeded _, JoinLoop.Outcome.Stopped _ ->
-                refused("another instance is the member " + options.memberName());
+            case JoinLoop.Outcome.InstanceEnded _,
+                    JoinLoop.Outcome.Succeeded _,
+                    JoinLoop.Outcome.Taken _,
+                    JoinLoop.Outcome.Stopped _ -> refused("another instance is the member " + options.memberName());
         };
     }
 
     private int refused(String message) {
         errors.say(message);
-        return Agent.REFUSED;
+        return ExitCode.REFUSED;
+    }
+
+    /** Tells the board about the application. Returns why its command must not run, if that is known before the join. */
+    Optional<String> describeApplication() {
+        ApplicationState application = board.application();
+        application.hasRole(options.role());
+        if (options.whileLeader().isEmpty()) {
+            return Optional.empty();
+        }
+        WhileLeader.Options whileLeader = options.whileLeader().get();
+        boolean hasCommand = !options.command().isEmpty();
+        if (hasCommand && !CommandProcesses.areAllFound()) {
+            return Optional.of("--while-leader: requires Linux with /proc, to find all processes of the command");
+        }
+        // a sidecar that exits would only be started again
+        boolean isBinding = hasCommand && whileLeader.isStopTimeGiven();
+        application.runsWhileLeader(whileLeader.stopTime(), isBinding);
+        if (isBinding) {
+            policy().ifPresent(policy -> application.policy(policy.intervalMillis(), policy.misses()));
+        }
+        return application.refusal();
+    }
+
+    /** Empty if no node tells. The answer to the join has it too, but a join may replace a running member. */
+    private Optional<JoinResponse.Lease> policy() {
+        for (ServerUrl node : nodes.inTurn()) {
+            try (HttpCall call = nodes.call(node)) {
+                call.send(NodeRequest.get(path().policy()), POLICY_LIMIT, POLICY_LIMIT);
+                return call.status() == 200 ? Optional.of(ClusterJson.policy(call.body())) : Optional.empty();
+            } catch (IOException e) {
+                nodes.failed(node);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @param ended gets the exit code of the command */
+    Supervision supervision(OutputLines lines, IntConsumer ended) {
+        if (options.command().isEmpty()) {
+            return Supervision.WITHOUT_COMMAND;
+        }
+        Launch launch = new Launch(options.memberName(), options.command(), environment(), lines, errors);
+        return options.whileLeader().isPresent()
+                ? new WhileLeader(launch, options.whileLeader().get(), board, stop, ended)
+                : new WhileMember(launch, options.onFence(), stop, ended);
+    }
+
+    /** Starts the check, if there is one. */
+    Optional<Checker> checker() throws TlsException {
+        if (options.check().isEmpty()) {
+            return Optional.empty();
+        }
+        CheckOptions check = options.check().get();
+        return Optional.of(new Checker(check, Probe.of(check.target(), environment(), errors), board, errors));
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", options.namespace()));
+        options.listen().ifPresent(api -> environment.put("GM_AGENT", "http://" + api));
+        return environment;
     }
 
     Optional<LocalApi> localApi() throws IOException {
@@ -107,7 +191,9 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
     Membership.Ending live() {
         OwnAddresses addresses = new OwnAddresses(options, nodes);
         if (options.heartbeat() != HeartbeatMode.UDP) {
-            return membership(addresses.ofApplication(), Heartbeats.BY_THE_APPLICATION)
+            return membership(
+                            addresses.ofApplication(),
+                            new ApplicationHeartbeats(options.heartbeat(), addresses.ofApplicationHeartbeats()))
                     .live();
         }
         AtomicReference<@Nullable Membership> membership = new AtomicReference<>();
@@ -148,7 +234,10 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
     }
 
     private JoinLoop joinLoop(AddressChoice place) {
-        return new JoinLoop(nodes, path(), place, replacesAfter(), options.metadata(), stop, errors, new Random());
+        boolean skips =
+                options.whileLeader().filter(WhileLeader.Options::orSkip).isPresent();
+        JoinLoop.Manner manner = new JoinLoop.Manner(options.role(), !skips, replacesAfter());
+        return new JoinLoop(nodes, path(), place, manner, options.metadata(), stop, errors, new Random());
     }
 
     /**

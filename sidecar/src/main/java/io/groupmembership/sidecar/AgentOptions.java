@@ -3,10 +3,13 @@ package io.groupmembership.sidecar;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.command.OnFence;
+import io.groupmembership.sidecar.command.WhileLeader;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,6 +28,7 @@ import java.util.Optional;
  * @param onFence always notify if there is no command or no lease
  * @param waitsWhenReplaced whether a replaced member joins again once the name is free
  * @param keep whether the nodes readmit a removed member without an agent when it answers
+ * @param whileLeader present if the application runs only on the leader. In a pod, a launcher runs it
  * @param command the child process to run once the member has joined; empty if there is none
  */
 record AgentOptions(
@@ -45,6 +49,8 @@ record AgentOptions(
         OnFence onFence,
         boolean waitsWhenReplaced,
         boolean keep,
+        Optional<WhileLeader.Options> whileLeader,
+        Optional<CheckOptions> check,
         List<String> command) {
     /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */
     public boolean joinsOnceOnly() {
@@ -56,21 +62,10 @@ record AgentOptions(
         return (namespace.equals("default") ? "" : namespace + "/") + group + "/" + memberId;
     }
 
-    /** What the agent does to its command when the member's lease has run out, in addition to reporting it. */
-    enum OnFence {
-        NOTIFY,
-        /** Sends one signal when the member is fenced, and another when it is a member again. */
-        SIGNAL,
-        /** Stops the command and the agent. */
-        STOP;
-
-        static Optional<OnFence> ofWord(String word) {
-            for (OnFence one : values()) {
-                if (one.name().toLowerCase(Locale.ROOT).equals(word)) {
-                    return Optional.of(one);
-                }
-            }
-            return Optional.empty();
+    Candidacy.Role role() {
+        if (check.isEmpty()) {
+            return Candidacy.Role.UNCHECKED;
         }
+        return whileLeader.isPresent() ? Candidacy.Role.STANDS_BY : Candidacy.Role.LEADS_WHEN_READY;
     }
 }

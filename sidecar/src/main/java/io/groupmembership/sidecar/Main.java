@@ -3,12 +3,14 @@ package io.groupmembership.sidecar;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.sidecar.check.Checker;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.Signals;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.ExitCode;
 import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
@@ -30,7 +32,8 @@ public final class Main {
 
         Joins a group, and stays in it until this process ends. With a COMMAND: starts it once the
         membership is confirmed, passes SIGTERM, SIGINT and SIGHUP on to it, leaves when it ends, and
-        returns its exit code. Arguments override environment variables.
+        returns its exit code. With --while-leader, the COMMAND runs on one member at a time. Arguments
+        override environment variables.
 
           --group GROUP                 the same as the argument GROUP                 GM_GROUP
           --id ID                       the member's name (default: the host name,     GM_MEMBER_ID
@@ -60,15 +63,17 @@ public final class Main {
                                         the member when it answers after a removal
           --metadata KEY=VALUE          published with the member; can be repeated     GM_METADATA (k=v,k=v)
           --listen HOST:PORT            serve the local API here: /v1/self, /v1/view,  GM_LISTEN
-                                        /v1/watch, /healthz, /readyz
+                                        /v1/watch, and the paths of --probe-listen
           --no-listen                   don't serve it, even if GM_LISTEN is set
-          --probe-listen HOST:PORT      serve only /healthz and /readyz here, for      GM_PROBE_LISTEN
-                                        whatever monitors this process
+          --probe-listen HOST:PORT      serve only /healthz, /readyz, /serving and     GM_PROBE_LISTEN
+                                        /leader here, for balancers and monitors
           --on-fence notify|signal|stop what to do when the member's lease runs out.   GM_ON_FENCE
                                         notify: print a line, and report it in
                                         /v1/self and /v1/watch. signal: also send the
                                         COMMAND SIGUSR1, and SIGCONT when it is a
-                                        member again. stop: stop the COMMAND
+                                        member again. stop: send SIGTERM, and SIGKILL
+                                        10 s later, so the COMMAND may outlive the
+                                        removal; --while-leader stops it in time
                                         (default: notify)
           --when-replaced exit|wait     what to do when another instance has replaced  GM_WHEN_REPLACED
                                         this member. wait: join again when the name is
@@ -76,15 +81,41 @@ public final class Main {
                                         (default: exit)
           -h, --help                    show this help
 
+        Only on the leader:
+          --while-leader                start the COMMAND when the member gets the     GM_WHILE_LEADER (true)
+                                        lead, with GM_FENCING_TOKEN. End all its
+                                        processes before another member leads, and
+                                        stand by again
+          --stop-time DURATION          between SIGTERM and SIGKILL (default: 2s)      GM_STOP_TIME
+          --or-skip                     for cron: run the COMMAND once if this member
+                                        leads at once, otherwise exit with 75
+          --hold DURATION               with --or-skip: keep the lead at least this
+                                        long, so that late machines skip the job too
+
+        Only while the application works:
+          --check URL|COMMAND           the member is ready, and can lead, only while  GM_CHECK
+                                        this passes: http:// or https:// with status
+                                        2xx, tcp://HOST:PORT, or a shell command. With
+                                        --while-leader, a failure stops the COMMAND
+          --check-ca FILE               the CAs to trust for https:// (PEM)            GM_CHECK_CA
+          --check-host NAME             for the Host header and the certificate        GM_CHECK_HOST
+          --check-interval DURATION     (default: 1s)                                  GM_CHECK_INTERVAL
+          --check-timeout DURATION      (default: 2s)                                  GM_CHECK_TIMEOUT
+          --check-failures N            how many in a row count (default: 3)           GM_CHECK_FAILURES
+          --check-start DURATION        until the first pass, failures count only      GM_CHECK_START
+                                        after this time (default: 30s)
+
         Examples:
           gm join payments --id worker-1 -- ./worker
+          gm join jobs --while-leader --check http://127.0.0.1:8080/health -- ./scheduler
+          gm join backup --while-leader --or-skip --hold 1m -- ./backup
           gm join web --id server-1 --heartbeat tcp --address 10.0.0.7:80
 
         An agent retries until a node answers. Without an agent, gm join gives up after 30 s.
 
-        Exit codes: 0 left, 1 refused or gave up, 2 wrong arguments, 3 others ended the membership or,
-        with --on-fence stop, its lease ran out, 127 the COMMAND could not be started; otherwise the
-        exit code of the COMMAND.
+        Exit codes: 0 left, 1 refused or gave up, 2 wrong arguments, 3 others ended the membership, or
+        the COMMAND was stopped (--on-fence stop, --or-skip), 75 skipped, 127 the COMMAND could not be
+        started; otherwise the exit code of the COMMAND.
         """;
 
     private Main() {}
@@ -105,7 +136,7 @@ public final class Main {
         try {
             return run(arguments, environment, out, lines);
         } finally {
-            lines.awaitWritten(Agent.OUTPUT_LIMIT);
+            lines.awaitWritten(OutputLines.LIMIT);
         }
     }
 
@@ -117,14 +148,14 @@ public final class Main {
         if (own.contains("--help") || own.contains("-h")) {
             out.print(HELP);
             out.flush();
-            return Agent.LEFT;
+            return ExitCode.LEFT;
         }
         AgentOptions options;
         try {
             options = OptionsReader.read(arguments, environment, hostName(environment));
         } catch (UsageException e) {
             errors.say(String.valueOf(e.getMessage()));
-            return Agent.USAGE;
+            return ExitCode.USAGE;
         }
         NodeTransport transport;
         try {
@@ -132,7 +163,7 @@ public final class Main {
                     options.tls(), options.tokenFile(), e -> errors.sayAtTimes(ErrorLines.describe(e)));
         } catch (TlsException e) {
             errors.say(ErrorLines.describe(e));
-            return Agent.USAGE;
+            return ExitCode.USAGE;
         }
         StopRequest stop = new StopRequest();
         NodeList nodes = new NodeList(options.servers(), transport, new Random());
@@ -143,19 +174,30 @@ public final class Main {
         if (options.joinsOnceOnly()) {
             return member.joinOnce(out);
         }
-        Agent agent = new Agent(options, stop, errors, lines);
+        Optional<String> refusal = member.describeApplication();
+        if (refusal.isPresent()) {
+            errors.say(refusal.get());
+            return ExitCode.USAGE;
+        }
+        Agent agent = new Agent(stop, errors);
         board.tells(agent);
         Signals.listen(agent::signal);
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
+        Optional<Checker> checker = Optional.empty();
         try {
+            checker = member.checker();
             localApi = member.localApi();
             probeApi = member.probeApi();
-            return agent.run(member::live);
+            return agent.run(member::live, member.supervision(lines, agent::commandEnded));
+        } catch (TlsException e) {
+            errors.say("--check-ca: " + ErrorLines.describe(e));
+            return ExitCode.USAGE;
         } catch (IOException e) {
             errors.say(ErrorLines.describe(e));
-            return Agent.REFUSED;
+            return ExitCode.REFUSED;
         } finally {
+            checker.ifPresent(Checker::close);
             localApi.ifPresent(LocalApi::close);
             probeApi.ifPresent(ProbeApi::close);
         }

@@ -4,9 +4,12 @@ import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.tls.TlsFiles;
-import io.groupmembership.sidecar.AgentOptions.OnFence;
+import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.command.OnFence;
+import io.groupmembership.sidecar.command.WhileLeader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +29,7 @@ final class OptionsReader {
     private static final String DEFAULT_SERVERS = "http://127.0.0.1:7701,http://127.0.0.1:7702,http://127.0.0.1:7703";
     private static final int MAX_SERVERS = 32;
 
-    /** Options with a value, and the environment variable for each ("" if there is none). */
+    /** The options, and the environment variable for each ("" if there is none). */
     private static final Map<String, String> FLAGS = Map.ofEntries(
             Map.entry("--group", "GM_GROUP"),
             Map.entry("--id", "GM_MEMBER_ID"),
@@ -43,7 +47,20 @@ final class OptionsReader {
             Map.entry("--probe-listen", "GM_PROBE_LISTEN"),
             Map.entry("--on-fence", "GM_ON_FENCE"),
             Map.entry("--when-replaced", "GM_WHEN_REPLACED"),
+            Map.entry("--while-leader", "GM_WHILE_LEADER"),
+            Map.entry("--stop-time", "GM_STOP_TIME"),
+            Map.entry("--or-skip", ""),
+            Map.entry("--hold", ""),
+            Map.entry("--check", "GM_CHECK"),
+            Map.entry("--check-ca", "GM_CHECK_CA"),
+            Map.entry("--check-host", "GM_CHECK_HOST"),
+            Map.entry("--check-interval", "GM_CHECK_INTERVAL"),
+            Map.entry("--check-timeout", "GM_CHECK_TIMEOUT"),
+            Map.entry("--check-failures", "GM_CHECK_FAILURES"),
+            Map.entry("--check-start", "GM_CHECK_START"),
             Map.entry("--metadata", ""));
+
+    private static final Set<String> WITHOUT_VALUE = Set.of("--no-listen", "--keep", "--while-leader", "--or-skip");
 
     /** Environment variables that Kubernetes sets for a sidecar, and the metadata keys for them. */
     private static final Map<String, String> POD_METADATA =
@@ -53,8 +70,6 @@ final class OptionsReader {
     private final Map<String, String> given = new LinkedHashMap<>();
     private final Map<String, String> metadata = new LinkedHashMap<>();
     private List<String> command = List.of();
-    private boolean listenRefused;
-    private boolean keep;
 
     private OptionsReader(Map<String, String> environment) {
         this.environment = environment;
@@ -97,12 +112,8 @@ final class OptionsReader {
                 }
                 return;
             }
-            if (argument.equals("--no-listen")) {
-                listenRefused = true;
-                continue;
-            }
-            if (argument.equals("--keep")) {
-                keep = true;
+            if (WITHOUT_VALUE.contains(argument)) {
+                given.put(argument, "true");
                 continue;
             }
             if (!argument.startsWith("-")) {
@@ -182,7 +193,8 @@ final class OptionsReader {
         String word = valueOr("--heartbeat", "udp");
         Optional<HeartbeatMode> mode = HeartbeatMode.ofWord(word);
         if (mode.isEmpty()) {
-            throw new UsageException("--heartbeat: must be udp, tcp or http, not '" + printable(word) + "'");
+            throw new UsageException("--heartbeat: must be udp, tcp or http, not '" + printable(word) + "'"
+                    + (word.equals("https") ? ". For HTTPS, use --check https://HOST:PORT/PATH" : ""));
         }
         ServerUrls servers = servers();
         Optional<HostPort> address = hostPort("--address");
@@ -203,15 +215,54 @@ final class OptionsReader {
                 heartbeatAddress,
                 heartbeatListen(mode.get()),
                 Collections.unmodifiableMap(metadata),
-                listenRefused ? Optional.empty() : hostPort("--listen"),
+                isSet("--no-listen") ? Optional.empty() : hostPort("--listen"),
                 hostPort("--probe-listen"),
                 onFence(mode.get()),
                 waitsWhenReplaced(),
                 keep(mode.get()),
+                whileLeader(mode.get()),
+                applicationCheck(mode.get()),
                 command);
     }
 
+    private Optional<WhileLeader.Options> whileLeader(HeartbeatMode mode) throws UsageException {
+        Optional<WhileLeader.Options> options = new SupervisionOptions(this).whileLeader();
+        if (options.isEmpty()) {
+            return options;
+        }
+        if (command.isEmpty()
+                && (!metadata.containsKey(PodRun.POD_UID) || options.get().orSkip())) {
+            throw new UsageException("--while-leader: requires a command after --");
+        }
+        if (mode != HeartbeatMode.UDP) {
+            throw new UsageException("--while-leader: requires --heartbeat udp, because others have no lease");
+        }
+        if (onFence(mode) != OnFence.NOTIFY) {
+            throw new UsageException("--on-fence: has no effect with --while-leader, which stops the command earlier");
+        }
+        return options;
+    }
+
+    private Optional<CheckOptions> applicationCheck(HeartbeatMode mode) throws UsageException {
+        Optional<CheckOptions> options = new SupervisionOptions(this).check();
+        if (options.isPresent() && mode != HeartbeatMode.UDP) {
+            throw new UsageException(
+                    "--check: requires --heartbeat udp, because otherwise the nodes check the application");
+        }
+        return options;
+    }
+
+    /** Whether an option without a value is given, or its variable is true. */
+    boolean isSet(String flag) throws UsageException {
+        String word = valueOr(flag, "false");
+        if (!word.equalsIgnoreCase("true") && !word.equalsIgnoreCase("false")) {
+            throw new UsageException(flag + ": must be true or false, not '" + printable(word) + "'");
+        }
+        return word.equalsIgnoreCase("true");
+    }
+
     private boolean keep(HeartbeatMode mode) throws UsageException {
+        boolean keep = isSet("--keep");
         if (keep && (mode == HeartbeatMode.UDP || !command.isEmpty())) {
             throw new UsageException(
                     "--keep: requires --heartbeat tcp or http, and no command, because an agent joins again by itself");
@@ -270,7 +321,7 @@ final class OptionsReader {
         return Optional.of(new TlsFiles(ca, certificate, key));
     }
 
-    private Optional<Path> file(String flag) throws UsageException {
+    Optional<Path> file(String flag) throws UsageException {
         String text = value(flag);
         try {
             return Optional.ofNullable(text).map(Path::of);
@@ -283,6 +334,10 @@ final class OptionsReader {
         String text = place("--heartbeat-address");
         if (text == null) {
             return Optional.empty();
+        }
+        if (text.matches("\\w+://.*")) {
+            throw new UsageException("--heartbeat-address: must be HOST:PORT[/PATH], without a scheme."
+                    + " For HTTPS or a host name, use --check");
         }
         if (wildcard(text).isPresent()) {
             throw new UsageException("--heartbeat-address: must be an address that the nodes can reach."
@@ -332,11 +387,20 @@ final class OptionsReader {
         return text == null ? Optional.empty() : Optional.of(parse(flag, text));
     }
 
-    /** Adds brackets to the pod's own IPv6 address, because Kubernetes expands $(GM_POD_IP):8080 without them. */
+    /** For a part of an option's value. */
+    HostPort hostPort(String flag, String text) throws UsageException {
+        return parse(flag, bracketed(text));
+    }
+
     private @Nullable String place(String flag) {
         String text = value(flag);
+        return text == null ? null : bracketed(text);
+    }
+
+    /** Adds brackets to the pod's own IPv6 address, because Kubernetes expands $(GM_POD_IP):8080 without them. */
+    private String bracketed(String text) {
         String podAddress = environment.getOrDefault("GM_POD_IP", "");
-        return text != null && podAddress.indexOf(':') >= 0 && text.startsWith(podAddress + ":")
+        return podAddress.indexOf(':') >= 0 && text.startsWith(podAddress + ":")
                 ? "[" + podAddress + "]" + text.substring(podAddress.length())
                 : text;
     }
@@ -355,12 +419,12 @@ final class OptionsReader {
         }
     }
 
-    private String valueOr(String flag, String otherwise) {
+    String valueOr(String flag, String otherwise) {
         String value = value(flag);
         return value == null ? otherwise : value;
     }
 
-    private @Nullable String value(String flag) {
+    @Nullable String value(String flag) {
         String argument = given.get(flag);
         if (argument != null) {
             return argument;
@@ -371,7 +435,7 @@ final class OptionsReader {
     }
 
     /** Keeps the message on one line, whatever was typed. */
-    private static String printable(String text) {
+    static String printable(String text) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < text.length() && i < 200; i++) {
             line.append(Character.isISOControl(text.charAt(i)) ? '?' : text.charAt(i));

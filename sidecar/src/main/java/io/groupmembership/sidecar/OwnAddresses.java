@@ -22,11 +22,16 @@ record OwnAddresses(AgentOptions options, NodeList nodes) {
     /** For a member whose application answers heartbeats. The options name its address. */
     AddressChoice ofApplication() {
         return remoteNodes -> {
-            String heartbeatAddress = options.heartbeatAddress()
-                    .orElseGet(() -> options.address().orElseThrow().toString());
+            String heartbeatAddress = ofApplicationHeartbeats();
             refuseLoopback(withoutPath(heartbeatAddress), remoteNodes);
             return addresses(heartbeatAddress);
         };
+    }
+
+    /** Where an application answers heartbeats itself. */
+    String ofApplicationHeartbeats() {
+        return options.heartbeatAddress()
+                .orElseGet(() -> options.address().orElseThrow().toString());
     }
 
     private Addresses addresses(String heartbeatAddress) {

@@ -10,121 +10,19 @@ import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The agent as a process of its own, with real signals and real commands. */
 @Tag("slow")
-class AgentProcessTest {
-    private static final String ERROR = "gm join: ";
-
-    @TempDir
-    Path directory;
-
-    private final List<Process> processes = new ArrayList<>();
-    private final List<FakeMonitor> monitors = new ArrayList<>();
-    private FakeNode node;
-
-    @BeforeEach
-    void open() throws IOException {
-        node = new FakeNode();
-    }
-
-    @AfterEach
-    void close() {
-        for (Process process : processes) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-        }
-        monitors.forEach(FakeMonitor::close);
-        node.close();
-    }
-
-    private Process agent(String... arguments) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx32m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.groupmembership.sidecar.Main",
-                "--group",
-                "payments",
-                "--id",
-                "a",
-                "--server",
-                node.url()));
-        line.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(line)
-                .redirectOutput(out().toFile())
-                .redirectError(directory.resolve("err").toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
-        Process process = builder.start();
-        processes.add(process);
-        return process;
-    }
-
-    private Path out() {
-        return directory.resolve("out");
-    }
-
-    private String outText() throws IOException {
-        return Files.readString(out());
-    }
-
-    private String errText() throws IOException {
-        return Files.readString(directory.resolve("err"));
-    }
-
-    /** What the agent says of its state. */
-    private String said() throws IOException {
-        return lines(line -> !line.startsWith(ERROR));
-    }
-
-    private String errors() throws IOException {
-        return lines(line -> line.startsWith(ERROR));
-    }
-
-    private String lines(Predicate<String> wanted) throws IOException {
-        return errText().lines().filter(wanted).map(line -> line + "\n").collect(Collectors.joining());
-    }
-
-    private void awaitOut(String text) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> outText().contains(text));
-    }
-
-    private void awaitSaid(String text) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> said().contains(text));
-    }
-
-    private static int exitCode(Process process) throws InterruptedException {
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        return process.exitValue();
-    }
-
-    private static void signal(Process process, String name) throws IOException, InterruptedException {
-        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                .start()
-                .waitFor();
-    }
-
+class AgentProcessTest extends AgentProcesses {
     @Test
     void anAgentAnswersHeartbeatsServesItsStateAndLeavesOnSigterm() throws Exception {
         int port = FreePorts.next();
@@ -197,31 +95,6 @@ class AgentProcessTest {
             assertThat(call.status()).isEqualTo(200);
         }
         assertThat(errors()).isEmpty();
-    }
-
-    /** From now on the member of the last join is confirmed, with a lease of this process's choice. */
-    private FakeMonitor confirmed(long incarnation, int intervalMillis, int leaseMillis) throws IOException {
-        HostPort place = node.heartbeatAddress();
-        FakeMonitor started = new FakeMonitor(new InetSocketAddress(place.host(), place.port()))
-                .watch(incarnation, intervalMillis, leaseMillis);
-        monitors.add(started);
-        return started;
-    }
-
-    /** An agent that has been admitted, and confirmed with a lease that no test outlives. */
-    private Process member(String... arguments) throws IOException {
-        node.onJoinAdmit(17, 3);
-        Process agent = agent(arguments);
-        awaitSaid("admitted payments/a incarnation 17");
-        confirmed(17, 50, 60_000);
-        return agent;
-    }
-
-    private static String self(int port) throws IOException {
-        try (HttpCall self = new HttpCall(new HostPort("127.0.0.1", port))) {
-            self.send(NodeRequest.get("/v1/self"), Duration.ofSeconds(5), Duration.ofSeconds(5));
-            return new String(self.bodyOfAtMost(1_000), StandardCharsets.UTF_8);
-        }
     }
 
     @Test
@@ -353,12 +226,6 @@ class AgentProcessTest {
 
         awaitEnd(started);
         assertThat(outText()).doesNotContain("over");
-    }
-
-    /** A process counts until whoever adopted it has looked after it. */
-    private static void awaitEnd(List<ProcessHandle> processes) {
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(processes).noneMatch(ProcessHandle::isAlive));
     }
 
     @Test

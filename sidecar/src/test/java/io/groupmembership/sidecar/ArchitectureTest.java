@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.groupmembership.sidecar.check.Health;
 import io.groupmembership.sidecar.member.Backoff;
 import io.groupmembership.sidecar.member.JoinDecision;
 import io.groupmembership.sidecar.member.PresenceDecision;
@@ -48,11 +49,12 @@ class ArchitectureTest {
     void decisionsUseNoIoAndNoClock() {
         classes()
                 .that()
-                .belongToAnyOf(Backoff.class, JoinDecision.class, PresenceDecision.class, Unreached.class)
+                .belongToAnyOf(Backoff.class, JoinDecision.class, PresenceDecision.class, Unreached.class, Health.class)
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.groupmembership.sidecar.member",
+                        "io.groupmembership.sidecar.check",
                         "io.groupmembership.sidecar.cluster",
                         "io.groupmembership.protocol..",
                         "java.lang..",

@@ -7,7 +7,7 @@ import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
-import io.groupmembership.sidecar.AgentOptions.OnFence;
+import io.groupmembership.sidecar.command.OnFence;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +91,8 @@ class OptionsReaderTest {
                         OnFence.NOTIFY,
                         true,
                         false,
+                        java.util.Optional.empty(),
+                        java.util.Optional.empty(),
                         List.of("./server", "--group", "other")));
         assertThat(options.memberName()).isEqualTo("prod/g/a");
     }
@@ -243,6 +245,28 @@ class OptionsReaderTest {
                 "--group g --on-fence stop                  | --on-fence: stop requires a command",
                 "--group g --heartbeat tcp --address n:1 --on-fence stop -- x | --on-fence: stop requires"
                         + " --heartbeat udp",
+                "g --while-leader                           | --while-leader: requires a command",
+                "g --while-leader --on-fence stop -- x      | --on-fence: has no effect with --while-leader",
+                "g --while-leader --heartbeat tcp --address n:1 -- x | --while-leader: requires --heartbeat udp",
+                "g --while-leader=yes -- x                  | --while-leader: must be true or false",
+                "g --stop-time 1s -- x                      | --stop-time: requires --while-leader",
+                "g --while-leader --stop-time 5 -- x        | --stop-time: '5' is not a duration",
+                "g --while-leader --stop-time 99999999d -- x | --stop-time: must be at most 24h",
+                "g --or-skip -- x                           | --or-skip: requires --while-leader",
+                "g --while-leader --hold 1m -- x            | --hold: requires --or-skip",
+                "g --check localhost:80/health              | --check: must be a command, or begin with http://",
+                "g --check grpc://n:1                       | --check: must begin with http://",
+                "g --check tcp://n                          | --check: must be host:port",
+                "g --check tcp://n:1/health                 | --check: tcp:// must end after the port",
+                "g --check http://n/ü                       | --check: must have a path of printable ASCII",
+                "g --check http://n --check-ca ca.pem       | --check-ca: requires an https:// check",
+                "g --check true --check-host n              | --check-host: requires an http:// or https:// check",
+                "g --check http://n --check-host n:1        | --check-host: must be a host name",
+                "g --check true --check-failures 0          | --check-failures: must be a number from 1 to 100",
+                "g --check true --check-interval 1ms        | --check-interval: must be at least 50ms",
+                "g --check-start 1s                         | --check-start: requires --check",
+                "g --check true --heartbeat tcp --address n:1 | --check: requires --heartbeat udp",
+                "g --heartbeat http --heartbeat-address https://n:1/ | --heartbeat-address: must be HOST:PORT[/PATH]",
                 "--group g --                               | --: must be followed by a command"
             })
     void aMistakeIsToldInOneLineThatNamesTheFlag(String arguments, String message) {

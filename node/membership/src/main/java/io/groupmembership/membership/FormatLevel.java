@@ -35,6 +35,8 @@ public enum FormatLevel {
         return switch (command) {
             case Command.Amend amend when has(amend, Command.Amendment.Lasting.class) -> KEEPING;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? TOKENS : AMENDMENTS;
+            case Command.Join join
+            when join.joiners().stream().anyMatch(joiner -> joiner.spec().standsBy()) -> CONDITIONS;
             case Command.Join join when join.joiners().stream().anyMatch(Command.Joiner::keep) -> KEEPING;
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;

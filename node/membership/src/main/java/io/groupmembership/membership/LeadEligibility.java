@@ -10,7 +10,7 @@ import java.util.Optional;
  * grow.
  *
  * @param drained whether an operator has drained it: it gets no more work
- * @param unready whether its application is not ready to lead
+ * @param unready whether its application is not ready for work
  * @param order the member with the smallest order leads; with {@link #NEVER} it never leads
  */
 public record LeadEligibility(boolean drained, boolean unready, long order) {
@@ -34,9 +34,9 @@ public record LeadEligibility(boolean drained, boolean unready, long order) {
         return Optional.ofNullable(smallest);
     }
 
-    /** Whether it is drained or not ready, and so must not lead. */
-    public boolean isHeldBack() {
-        return drained || unready;
+    /** Whether the member must not lead. A standby's application gets ready only after it has the lead. */
+    public boolean holdsBack(MemberSpec member) {
+        return drained || (unready && !member.standsBy());
     }
 
     public LeadEligibility inOrder(long newOrder) {

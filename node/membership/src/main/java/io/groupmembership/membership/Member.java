@@ -83,7 +83,7 @@ public record Member(
     }
 
     public Member leading(LeadEligibility next) {
-        boolean usual = !next.isHeldBack() && next.order() == incarnation;
+        boolean usual = !next.drained() && !next.unready() && next.order() == incarnation;
         return new Member(
                 spec,
                 incarnation,
@@ -105,9 +105,9 @@ public record Member(
         return leading == null ? incarnation : leading.order();
     }
 
-    /** Whether it is drained or not ready, and so must not lead. */
+    /** Whether it must not lead. */
     public boolean isHeldBack() {
-        return leading != null && leading.isHeldBack();
+        return leading != null && leading.holdsBack(spec);
     }
 
     /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */

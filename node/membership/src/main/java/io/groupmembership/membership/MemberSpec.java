@@ -20,8 +20,8 @@ import java.util.UUID;
  * the state and the snapshot, because a cluster may have a million of them. About 75 bytes for a member with an agent.
  *
  * <pre>
- * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready; the instance (16 bytes),
- * memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
+ * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby;
+ * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
  * </pre>
  *
  * Two specs are equal when their bytes are; metadata is packed in the order of its keys.
@@ -35,6 +35,7 @@ public final class MemberSpec {
     private static final int INSTANCE_BYTES = 16;
     private static final int HAS_INSTANCE = 1;
     private static final int LEADS_WHEN_READY = 2;
+    private static final int STANDS_BY = 4;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] packed;
@@ -74,8 +75,21 @@ public final class MemberSpec {
 
     /** The same member, but it may lead only after it was reported ready. Older nodes can't read this. */
     public MemberSpec leadingWhenReady() {
+        return withFlags(LEADS_WHEN_READY);
+    }
+
+    /** The same member, but it joins as not ready, and may lead all the same. Needs {@link FormatLevel#CONDITIONS}. */
+    public MemberSpec standingBy() {
+        return withFlags(STANDS_BY);
+    }
+
+    public boolean standsBy() {
+        return (packed[1] & STANDS_BY) != 0;
+    }
+
+    private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
-        changed[1] |= LEADS_WHEN_READY;
+        changed[1] |= (byte) flags;
         return new MemberSpec(changed);
     }
 
@@ -99,8 +113,8 @@ public final class MemberSpec {
      * @throws IllegalArgumentException if it is larger than the API's limits allow
      */
     public MemberSpec withMetadata(Map<String, String> metadata) {
-        MemberSpec changed = of(memberId(), address(), mode(), heartbeatAddress(), instance(), metadata);
-        return leadsWhenReady() ? changed.leadingWhenReady() : changed;
+        return of(memberId(), address(), mode(), heartbeatAddress(), instance(), metadata)
+                .withFlags(packed[1]);
     }
 
     /** Creates a spec from packed bytes, after validating them. */
@@ -111,7 +125,7 @@ public final class MemberSpec {
                 throw new CorruptDataException("unknown heartbeat mode");
             }
             int flags = in.getByte();
-            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY)) {
+            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY)) {
                 throw new CorruptDataException("unknown flags: " + flags);
             }
             if ((flags & HAS_INSTANCE) != 0) {

@@ -72,10 +72,35 @@ public final class ClusterJson {
                 }
                 json.writeEndObject();
             }
-            if (request.keep() != null) {
-                json.writeBooleanField("keep", request.keep());
-            }
+            writeBoolean(json, "keep", request.keep());
+            writeBoolean(json, "ready", request.ready());
+            writeBoolean(json, "standby", request.standby());
         });
+    }
+
+    private static void writeBoolean(JsonGenerator json, String name, @Nullable Boolean value) throws IOException {
+        if (value != null) {
+            json.writeBooleanField(name, value);
+        }
+    }
+
+    /** The part of a group's policy that defines its leases. */
+    public static JoinResponse.Lease policy(InputStream body) throws IOException {
+        long intervalMillis = 0;
+        int misses = 0;
+        try (JsonParser json = parser(body)) {
+            expect(json.nextToken() == JsonToken.START_OBJECT);
+            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+                json.nextToken();
+                switch (field) {
+                    case "intervalMillis" -> intervalMillis = number(json);
+                    case "misses" -> misses = (int) number(json);
+                    default -> json.skipChildren();
+                }
+            }
+        }
+        expect(intervalMillis > 0 && misses > 0);
+        return new JoinResponse.Lease(intervalMillis, misses);
     }
 
     private static void writeString(JsonGenerator json, String name, @Nullable String value) throws IOException {

@@ -26,11 +26,8 @@ public record GroupEvent(
         @Nullable String leftReason,
         @Nullable Lead lead,
         boolean ofRun) {
-    /**
-     * @param heldBack whether the member should not lead at the moment
-     * @param order the member with the lowest order leads; 0 if it can't lead
-     */
-    public record Lead(boolean heldBack, long order) {}
+    /** @param order the member with the lowest order leads; 0 if it can't lead */
+    public record Lead(boolean drained, boolean ready, long order) {}
 
     /**
      * Reads a View or a ViewChange as a stream, without storing other members.
@@ -85,7 +82,8 @@ public record GroupEvent(
             @Nullable String memberId,
             long incarnation,
             String reason,
-            boolean heldBack,
+            boolean drained,
+            boolean ready,
             long leadOrder,
             boolean ofRun) {
         boolean is(String id, long own) {
@@ -93,14 +91,15 @@ public record GroupEvent(
         }
 
         Lead lead() {
-            return new Lead(heldBack, leadOrder < 0 ? incarnation : leadOrder);
+            return new Lead(drained, ready, leadOrder < 0 ? incarnation : leadOrder);
         }
 
         static Entry read(JsonParser json) throws IOException {
             String memberId = null;
             long incarnation = 0;
             String reason = "";
-            boolean heldBack = false;
+            boolean drained = false;
+            boolean ready = true;
             long leadOrder = -1;
             boolean ofRun = false;
             while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -110,14 +109,14 @@ public record GroupEvent(
                     case "memberId" -> memberId = ClusterJson.text(json);
                     case "incarnation" -> incarnation = ClusterJson.number(json);
                     case "reason" -> reason = ClusterJson.text(json);
-                    case "drained" -> heldBack |= value == JsonToken.VALUE_TRUE;
-                    case "ready" -> heldBack |= value == JsonToken.VALUE_FALSE;
+                    case "drained" -> drained = value == JsonToken.VALUE_TRUE;
+                    case "ready" -> ready = value != JsonToken.VALUE_FALSE;
                     case "leadOrder" -> leadOrder = ClusterJson.number(json);
                     case "metadata" -> ofRun = value == JsonToken.START_OBJECT && hasRun(json);
                     default -> json.skipChildren();
                 }
             }
-            return new Entry(memberId, incarnation, reason, heldBack, leadOrder, ofRun);
+            return new Entry(memberId, incarnation, reason, drained, ready, leadOrder, ofRun);
         }
 
         private static boolean hasRun(JsonParser json) throws IOException {

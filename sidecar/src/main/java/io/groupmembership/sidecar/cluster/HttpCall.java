@@ -57,6 +57,15 @@ public final class HttpCall implements Closeable {
         this(new ServerUrl(false, node), NodeTransport.PLAIN);
     }
 
+    /**
+     * Connects to one host, and verifies the certificate for another.
+     *
+     * @param named the name that the server's certificate must have, with the port
+     */
+    public static HttpCall through(String host, HostPort named, NodeTransport transport) {
+        return new HttpCall(new ServerUrl(false, named), transport, _ -> InetAddress.getAllByName(host));
+    }
+
     HttpCall(ServerUrl node, NodeTransport transport) {
         this(node, transport, InetAddress::getAllByName);
     }
@@ -142,7 +151,10 @@ public final class HttpCall implements Closeable {
                 .append(node.path())
                 .append(request.path())
                 .append(" HTTP/1.1\r\n");
-        head.append("Host: ").append(node.place()).append("\r\nConnection: close\r\n");
+        if (request.headers().stream().noneMatch(header -> header.startsWith("Host: "))) {
+            head.append("Host: ").append(node.place()).append("\r\n");
+        }
+        head.append("Connection: close\r\n");
         transport.authorization().ifPresent(header -> head.append(header).append("\r\n"));
         for (String header : request.headers()) {
             head.append(header).append("\r\n");

@@ -11,6 +11,7 @@ import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -23,13 +24,17 @@ import javax.net.ssl.SSLSocket;
  */
 public final class NodeTransport {
     /** Plain text, without credentials. */
-    public static final NodeTransport PLAIN = new NodeTransport(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final NodeTransport PLAIN =
+            new NodeTransport(Optional.empty(), Optional.empty(), Optional.empty(), true);
 
     private final Optional<SSLContext> context;
     private final Optional<Path> authorities;
     private final Optional<Path> tokenFile;
+    private final boolean isToNodes;
 
-    private NodeTransport(Optional<SSLContext> context, Optional<Path> authorities, Optional<Path> tokenFile) {
+    private NodeTransport(
+            Optional<SSLContext> context, Optional<Path> authorities, Optional<Path> tokenFile, boolean isToNodes) {
+        this.isToNodes = isToNodes;
         this.context = context;
         this.authorities = authorities;
         this.tokenFile = tokenFile;
@@ -44,10 +49,27 @@ public final class NodeTransport {
     public static NodeTransport of(Optional<TlsFiles> files, Optional<Path> tokenFile, Consumer<TlsException> onFailure)
             throws TlsException {
         if (files.isEmpty()) {
-            return new NodeTransport(Optional.empty(), Optional.empty(), tokenFile);
+            return new NodeTransport(Optional.empty(), Optional.empty(), tokenFile, true);
         }
         SSLContext context = ReloadingTls.of(files.get(), onFailure).sslContext();
-        return new NodeTransport(Optional.of(context), Optional.of(files.get().ca()), tokenFile);
+        return new NodeTransport(Optional.of(context), Optional.of(files.get().ca()), tokenFile, true);
+    }
+
+    /**
+     * For the check of an application, which may offer only TLS 1.2, and gets no credentials.
+     *
+     * @param ca the CAs to trust; those of the Java runtime if this is empty
+     */
+    public static NodeTransport toApplication(Optional<Path> ca, Consumer<TlsException> onFailure) throws TlsException {
+        try {
+            SSLContext context = ca.isEmpty()
+                    ? SSLContext.getDefault()
+                    : ReloadingTls.of(new TlsFiles(ca.get(), Optional.empty(), Optional.empty()), onFailure)
+                            .sslContext();
+            return new NodeTransport(Optional.of(context), ca, Optional.empty(), false);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
     }
 
     /** Returns the connection for writing requests, after the TLS handshake. */
@@ -57,7 +79,8 @@ public final class NodeTransport {
         }
         SSLSocket socket =
                 (SSLSocket) context.get().getSocketFactory().createSocket(connected, node.host(), node.port(), true);
-        SSLParameters parameters = ReloadingTls.limited(socket.getSSLParameters());
+        SSLParameters parameters =
+                isToNodes ? ReloadingTls.limited(socket.getSSLParameters()) : socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
         try {
@@ -70,7 +93,7 @@ public final class NodeTransport {
 
     /** Returns the failure with a better explanation, if there is one. */
     IOException explained(IOException e) {
-        if (context.isEmpty()) {
+        if (context.isEmpty() || !isToNodes) {
             return e;
         }
         return HandshakeFailure.words(e, authorities)

@@ -1,110 +1,102 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.protocol.clock.BootClock;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/**
- * The processes that a command has started, directly or indirectly.
- *
- * <p>A process belongs to the command if it descends from it, or if it has the command's mark in its environment. The
- * mark finds processes whose parent has ended, such as those of a shell or start script. A process group would find
- * both, but a command in its own group could not use the terminal.
- */
-final class CommandProcesses {
+/** A command with the processes that it starts, directly or indirectly. Times are those of the boot clock. */
+public final class CommandProcesses {
     /** Contains the marks of all agents above a process, because a command may itself be an agent. */
     static final String VARIABLE = "GM_COMMAND_MARK";
 
-    private static final Path PROC = Path.of("/proc");
-    private static final long LOOK_MILLIS = 100;
+    private static final long SMALLEST_MARK = 100_000_000_000_000_000L;
+    private static final long SOONEST_LOOK_NANOS = 2_000_000;
+    private static final long LATEST_LOOK_NANOS = 50_000_000;
     private static final Duration KILL_LIMIT = Duration.ofSeconds(2);
 
-    private final String mark = UUID.randomUUID().toString();
+    private final Process first;
+    private final long mark;
 
-    String mark() {
-        return mark;
+    private CommandProcesses(Process first, long mark) {
+        this.first = first;
+        this.mark = mark;
     }
 
-    void mark(Map<String, String> environment) {
-        environment.merge(VARIABLE, mark, (outer, own) -> outer + " " + own);
+    /** A random number of 18 digits. */
+    public static long newMark() {
+        return SMALLEST_MARK + Math.floorMod(UUID.randomUUID().getLeastSignificantBits(), 9 * SMALLEST_MARK);
     }
 
-    /**
-     * Asks all processes to end, and kills those that remain after the grace period.
-     *
-     * @param command the first process, which may already have ended
-     */
-    void end(ProcessHandle command, Duration grace) throws InterruptedException {
-        end(command, ProcessHandle::destroy, grace);
-        end(command, ProcessHandle::destroyForcibly, KILL_LIMIT);
+    /** Whether this system lets the agent find processes whose parent has ended. */
+    public static boolean areAllFound() {
+        return ProcessSearch.findsOrphans();
     }
 
-    /**
-     * Ending processes may start others, for example in a shell's trap. These get the signal when the first ones have
-     * ended.
-     */
-    private void end(ProcessHandle command, Consumer<ProcessHandle> signal, Duration limit)
+    public static CommandProcesses start(ProcessBuilder builder, long mark) throws IOException {
+        builder.environment().merge(VARIABLE, Long.toString(mark), (outer, own) -> outer + " " + own);
+        return new CommandProcesses(LimitMark.start(builder, mark), mark);
+    }
+
+    public Process first() {
+        return first;
+    }
+
+    /** Thread-safe. */
+    boolean haveEnded() {
+        return new ProcessSearch(first.toHandle(), mark).alive().isEmpty();
+    }
+
+    /** Asks all processes to end, and kills those that remain at the given time. Returns those that survive even that. */
+    Set<ProcessHandle> end(long killAtNanos) throws InterruptedException {
+        return end(ProcessHandle::destroy, killAtNanos);
+    }
+
+    /** Like {@link #end(long)}, for processes that were asked already: many programs abort at a second signal. */
+    Set<ProcessHandle> awaitEnd(long killAtNanos) throws InterruptedException {
+        return end(_ -> {}, killAtNanos);
+    }
+
+    /** Kills all processes at once. */
+    public void kill() throws InterruptedException {
+        Set<ProcessHandle> _ = awaitEnd(BootClock.system().nanos());
+    }
+
+    private Set<ProcessHandle> end(Consumer<ProcessHandle> request, long killAtNanos) throws InterruptedException {
+        ProcessSearch search = new ProcessSearch(first.toHandle(), mark);
+        Set<ProcessHandle> left = search.alive();
+        // ending processes may start others, as in a shell's trap. Those are asked when the first ones have ended
+        while (!left.isEmpty() && nanosUntil(killAtNanos) > 0) {
+            left.forEach(request);
+            left = awaitOthers(search, left, killAtNanos);
+        }
+        long limitNanos = BootClock.system().nanos() + KILL_LIMIT.toNanos();
+        while (!left.isEmpty() && nanosUntil(limitNanos) > 0) {
+            left.forEach(ProcessHandle::destroyForcibly);
+            TimeUnit.NANOSECONDS.sleep(SOONEST_LOOK_NANOS);
+            left = search.alive();
+        }
+        return left;
+    }
+
+    /** Waits until these have ended, or until the given time, and returns the living processes. */
+    private static Set<ProcessHandle> awaitOthers(ProcessSearch search, Set<ProcessHandle> these, long endNanos)
             throws InterruptedException {
-        long endNanos = System.nanoTime() + limit.toNanos();
-        Set<ProcessHandle> signalled = alive(command);
-        while (!signalled.isEmpty() && endNanos - System.nanoTime() > 0) {
-            signalled.forEach(signal);
-            Set<ProcessHandle> left;
-            do {
-                Thread.sleep(LOOK_MILLIS);
-                left = alive(command);
-            } while (!Collections.disjoint(left, signalled) && endNanos - System.nanoTime() > 0);
-            signalled = left;
+        Set<ProcessHandle> left = these;
+        long pauseNanos = SOONEST_LOOK_NANOS;
+        while (!Collections.disjoint(left, these) && nanosUntil(endNanos) > 0) {
+            TimeUnit.NANOSECONDS.sleep(Math.min(pauseNanos, nanosUntil(endNanos)));
+            pauseNanos = Math.min(pauseNanos + pauseNanos / 4, LATEST_LOOK_NANOS);
+            left = search.alive();
         }
+        return left;
     }
 
-    /**
-     * Does not use {@link ProcessHandle#onExit}: it would wait until an ended process is collected by its new parent.
-     */
-    Set<ProcessHandle> alive(ProcessHandle command) {
-        Set<ProcessHandle> found = new HashSet<>(marked());
-        Stream.concat(Stream.of(command), command.descendants())
-                .filter(ProcessHandle::isAlive)
-                .forEach(found::add);
-        return found;
-    }
-
-    /** Empty on systems without /proc. */
-    private Set<ProcessHandle> marked() {
-        Set<ProcessHandle> found = new HashSet<>();
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
-            for (Path process : processes) {
-                if (isMarked(process)) {
-                    Optional<ProcessHandle> handle = ProcessHandle.of(
-                            Long.parseLong(process.getFileName().toString()));
-                    handle.ifPresent(found::add);
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            return found;
-        }
-        return found;
-    }
-
-    private boolean isMarked(Path process) {
-        try {
-            return new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.ISO_8859_1)
-                    .contains(mark);
-        } catch (IOException e) {
-            // it has ended, or belongs to another user
-            return false;
-        }
+    private static long nanosUntil(long nanos) {
+        return nanos - BootClock.system().nanos();
     }
 }

@@ -1,93 +1,113 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.protocol.clock.BootClock;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small shell process next to the agent. It stops the command if the agent is killed, because then nothing else can
- * fence the command.
+ * A small shell process next to the agent, for one run of a command. It ends the command if the agent is killed, and at
+ * a deadline if the agent is frozen. {@code keeper.sh} describes the lines between the two. Not thread-safe.
  */
 final class Keeper {
     private static final Duration END_LIMIT = Duration.ofSeconds(1);
+    private static final long TICK_NANOS = 10_000_000;
+
+    /** Far fewer than the pipe holds, so that a frozen keeper never blocks the agent. */
+    private static final int MAX_UNREAD_LINES = 100;
+
+    private final long mark = CommandProcesses.newMark();
+    private final Process shell;
+    private int unreadLines;
+    private boolean signalled;
 
     /**
-     * Arguments: the command's mark, and the grace period in seconds. Its input ends when the agent does. Before that,
-     * the agent writes the command's process id on a line, and "over" on another if it exits normally. If the agent was
-     * killed while starting the command, it has written nothing. The rules are the same as in {@link CommandProcesses}.
+     * Call this before the command starts, so that the command is always guarded.
+     *
+     * @param grace the longest time from SIGTERM to SIGKILL if the agent is killed
      */
-    private static final String SCRIPT = """
-            trap '' HUP INT QUIT TERM
-            command= left=
-            while read -r line; do
-              [ "$line" != over ] || exit
-              command=$line
-            done
-            below() {
-              for child in $(cat "/proc/$1"/task/*/children || pgrep -P "$1"); do
-                echo "$child"
-                below "$child"
-              done
-            }
-            marked() {
-              grep -l -e "$1" /proc/[0-9]*/environ | cut -d / -f 3
-            }
-            if [ -n "$command" ]; then
-              left="$command $(below "$command")"
-            else
-              sleep 1
-            fi
-            left="$left $(marked "$1")"
-            kill -TERM $left
-            second=0
-            while [ "$second" -lt "$2" ]; do
-              alive=
-              for process in $left; do
-                kill -0 "$process" && alive="$alive $process"
-              done
-              left=$alive
-              [ -n "$left" ] || break
-              sleep 1
-              second=$((second + 1))
-            done
-            left="$left $(marked "$1")"
-            [ "$left" = ' ' ] || kill -KILL $left
-            """;
-
-    private final Process shell;
-
-    private Keeper(Process shell) {
-        this.shell = shell;
+    Keeper(Duration grace) throws IOException {
+        String script;
+        try (InputStream in = Objects.requireNonNull(Keeper.class.getResourceAsStream("keeper.sh"))) {
+            script = new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        }
+        ProcessBuilder builder = new ProcessBuilder(
+                        "/bin/sh",
+                        "-c",
+                        // not an argument, which would fill the screen in a list of processes
+                        "eval \"$GM_KEEPER\"",
+                        "gm-keeper",
+                        Long.toString(mark),
+                        Long.toString(grace.toNanos() / TICK_NANOS))
+                // close the inherited output, so that readers of the command's output see its end
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("GM_KEEPER", script);
+        // the command's own PATH may lack the system's tools
+        builder.environment().merge("PATH", "/usr/bin:/bin", (own, system) -> own + ":" + system);
+        shell = LimitMark.startUnmarked(builder);
     }
 
-    /** Call this before the command starts, so that the command is always guarded. Empty on systems without a shell. */
-    static Optional<Keeper> start(String mark, Duration grace) {
-        ProcessBuilder builder = new ProcessBuilder(
-                        "/bin/sh", "-c", SCRIPT, "gm-keeper", mark, Long.toString(grace.toSeconds()))
-                // close the inherited output, so that readers of the command's output see its end
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        try {
-            return Optional.of(new Keeper(builder.start()));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+    /** For the command's processes. */
+    long mark() {
+        return mark;
     }
 
     /** The command has started. */
-    void keep(long command) {
-        write(Long.toString(command));
+    void keep(long pid) {
+        write("pid " + pid);
     }
 
-    /** The command could not be started, so there is nothing to stop. */
+    /** The times are those of the boot clock. */
+    void signalAt(long terminateAtNanos, long killAtNanos) throws IOException {
+        write("until " + ticks(terminateAtNanos) + " " + ticks(killAtNanos));
+    }
+
+    /** The agent sends SIGTERM itself. */
+    void killAt(long killAtNanos) throws IOException {
+        write("kill " + ticks(killAtNanos));
+    }
+
+    /** Containers may have their own /proc/uptime. A pause in here makes the result earlier, never later. */
+    private static long ticks(long bootNanos) throws IOException {
+        String uptime;
+        try (InputStream in = new FileInputStream("/proc/uptime")) {
+            uptime = new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        }
+        long nowTicks = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));
+        return nowTicks + Math.floorDiv(bootNanos - BootClock.system().nanos(), TICK_NANOS);
+    }
+
+    /** Whether its deadline has passed, so that it is ending the command. */
+    boolean hasSignalled() {
+        InputStream output = shell.getInputStream();
+        try {
+            while (output.available() > 0) {
+                boolean isReceipt = output.read() == '.';
+                unreadLines -= isReceipt ? 1 : 0;
+                signalled |= !isReceipt;
+            }
+        } catch (IOException e) {
+            // somebody has killed it
+        }
+        return signalled;
+    }
+
+    /** Whether it waits for its deadline, and is neither dead nor frozen. */
+    boolean isKeeping() {
+        return !hasSignalled() && shell.isAlive() && unreadLines < MAX_UNREAD_LINES;
+    }
+
+    /** The agent has dealt with the command. */
     void release() {
         write("over");
     }
 
-    /** The agent exits normally, and has already dealt with the command. */
+    /** Like {@link #release}, but waits for its end. */
     void dismiss() throws InterruptedException {
         release();
         if (!shell.waitFor(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -97,6 +117,7 @@ final class Keeper {
 
     private void write(String line) {
         OutputStream input = shell.getOutputStream();
+        unreadLines++;
         try {
             input.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
             input.flush();

@@ -187,6 +187,7 @@ public final class MemberAnswers implements Heartbeats {
             return Fate.STALE;
         }
         board.heardOf(confirmation.incarnation(), confirmation.view(), 0);
+        board.application().granted(TimeUnit.MILLISECONDS.toNanos(confirmation.millis()));
         if (heartbeat.isValid(nowNanos)) {
             board.confirmed(heartbeat.incarnation(), nowNanos + heartbeat.leftNanos(nowNanos), path);
         }

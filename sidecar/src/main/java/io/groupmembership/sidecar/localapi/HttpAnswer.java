@@ -15,6 +15,7 @@ final class HttpAnswer {
     private final InputStream in;
     private final StringBuilder headers = new StringBuilder();
     private boolean inChunks;
+    private boolean withBody = true;
 
     /** For a response that is complete at once. */
     HttpAnswer(OutputStream out) {
@@ -45,10 +46,15 @@ final class HttpAnswer {
         return this;
     }
 
+    /** For HEAD. */
+    void omitBody() {
+        withBody = false;
+    }
+
     void send(int status, String type, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         with("Cache-Control", "no-store").with("Content-Length", Integer.toString(body.length));
-        out.write(joined(head(status, type), body, body.length, ""));
+        out.write(joined(head(status, type), body, withBody ? body.length : 0, ""));
     }
 
     void refuse(int status, String code, String detail) throws IOException {

@@ -57,11 +57,9 @@ public final class LocalApi implements Closeable {
     }
 
     private void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
-        boolean known = switch (request.path()) {
-            case "/v1/self", "/v1/view", "/v1/watch", "/healthz", "/readyz" -> true;
-            default -> false;
-        };
-        if (!known) {
+        if (ProbeApi.PATHS.contains(request.path())) {
+            ProbeApi.serve(request, answer, board);
+        } else if (!List.of("/v1/self", "/v1/view", "/v1/watch").contains(request.path())) {
             answer.refuse(404, "not-found", "this path does not exist");
         } else if (request.path().equals("/v1/self")
                 && List.of("POST", "DELETE").contains(request.method())) {
@@ -73,9 +71,7 @@ public final class LocalApi implements Closeable {
             switch (request.path()) {
                 case "/v1/self" -> self.get(request.query(), answer);
                 case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, () -> {});
-                case "/v1/watch" -> passWatch(request.lastEventId(), answer);
-                case "/healthz" -> ProbeApi.alive(answer);
-                default -> ProbeApi.ready(answer, board);
+                default -> passWatch(request.lastEventId(), answer);
             }
         }
     }
@@ -87,6 +83,8 @@ public final class LocalApi implements Closeable {
             self.close(request.query(), answer);
         } else if (SelfApi.isAcknowledgement(request.query())) {
             self.acknowledge(request.query(), answer);
+        } else if (SelfApi.isResignation(request.query())) {
+            self.resign(request.query(), answer);
         } else {
             drain(request, answer);
         }

@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The API for whatever monitors the agent's process, such as a kubelet, which can't reach a pod's loopback address. It
- * only reports whether the agent is alive and whether it is a member, because others can reach it too.
+ * The API for whatever monitors the agent's process, such as a balancer, or a kubelet, which can't reach a pod's loopback address. It
+ * only answers yes or no, because others can reach it too. Its answers promise nothing, so polls delay no handover.
  */
 public final class ProbeApi implements Closeable {
+    static final List<String> PATHS = List.of("/healthz", "/readyz", "/serving", "/leader");
+
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
@@ -57,24 +60,40 @@ public final class ProbeApi implements Closeable {
         serve(request, answer, board);
     }
 
-    private static void serve(HttpListener.Request request, HttpAnswer answer, StatusBoard board) throws IOException {
-        switch (request.method() + " " + request.path()) {
-            case "GET /healthz" -> alive(answer);
-            case "GET /readyz" -> ready(answer, board);
-            default -> answer.refuse(404, "not-found", "this path does not exist");
+    /** Any method works like GET, because balancers send HEAD, OPTIONS or POST too. */
+    static void serve(HttpListener.Request request, HttpAnswer answer, StatusBoard board) throws IOException {
+        if (request.method().equals("HEAD")) {
+            answer.omitBody();
+        }
+        MemberState state = board.now().state();
+        if (!PATHS.contains(request.path())) {
+            answer.refuse(404, "not-found", "this path does not exist: try " + String.join(", ", PATHS));
+        } else if (request.path().equals("/healthz")) {
+            answer.send(200, "text/plain", "ok\n");
+        } else if (state != MemberState.MEMBER) {
+            answer.refuse(503, "no-member", "the agent is not a member now, but " + state.word());
+        } else if (request.path().equals("/readyz")) {
+            answer.send(200, "text/plain", "member\n");
+        } else if (request.path().equals("/serving")) {
+            hint(
+                    answer,
+                    board.application().serves(),
+                    "serving",
+                    "the member is drained, or its application is not ready");
+        } else {
+            hint(
+                    answer,
+                    board.application().servesAsLeader(),
+                    "leading",
+                    "the member does not lead, or its application is not ready");
         }
     }
 
-    static void alive(HttpAnswer answer) throws IOException {
-        answer.send(200, "text/plain", "ok\n");
-    }
-
-    static void ready(HttpAnswer answer, StatusBoard board) throws IOException {
-        MemberState state = board.now().state();
-        if (state == MemberState.MEMBER) {
-            answer.send(200, "text/plain", "member\n");
+    private static void hint(HttpAnswer answer, boolean holds, String word, String otherwise) throws IOException {
+        if (holds) {
+            answer.send(200, "text/plain", word + "\n");
         } else {
-            answer.refuse(503, "no-member", "the agent is not a member now, but " + state.word());
+            answer.refuse(503, "not-" + word, otherwise);
         }
     }
 

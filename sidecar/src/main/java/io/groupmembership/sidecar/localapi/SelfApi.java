@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.MemberState;
@@ -69,6 +70,19 @@ final class SelfApi {
                         "still-leading",
                         "the reader still has a promise: acknowledge must be the value in its latest event");
             }
+        } catch (SelfQuery.Invalid e) {
+            refuse(e, answer);
+        }
+    }
+
+    static boolean isResignation(String text) {
+        return new SelfQuery(text).has("resign");
+    }
+
+    void resign(String text, HttpAnswer answer) throws IOException {
+        try {
+            board.application().resign(new SelfQuery(text).resignedToken());
+            answer.send(200, "application/json", "{}");
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
         }
@@ -208,7 +222,17 @@ final class SelfApi {
                 json.writeStringField(
                         "acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
+            if (isEvent && board.application().runsOnlyOnLeader()) {
+                writeDeadline(json, self.leads() ? self.leaseEndsNanos() : null);
+            }
         });
+    }
+
+    /** For the launcher in a pod, which stops the command. */
+    private void writeDeadline(JsonGenerator json, @Nullable Long endsNanos) throws IOException {
+        StopTime time = board.application().stopTime();
+        writeNumber(json, "terminateAtBoottimeNanos", endsNanos == null ? null : time.terminateAt(endsNanos));
+        writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? null : time.killAt(endsNanos));
     }
 
     private static void writeNumber(JsonGenerator json, String field, @Nullable Long number) throws IOException {

@@ -61,6 +61,10 @@ final class SelfQuery {
                 16);
     }
 
+    long resignedToken() throws Invalid {
+        return Long.parseLong(get("resign", "[0-9]{1,18}", "a fencing token").orElseThrow());
+    }
+
     /** "member" or "leader". */
     Optional<String> waitsFor() throws Invalid {
         Optional<String> goal = get("wait", "member|leader", "member or leader");

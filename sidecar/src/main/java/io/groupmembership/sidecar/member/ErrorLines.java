@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 
 /** Prints one line per error. Recurring errors are printed at most every ten seconds. */
 public final class ErrorLines {
+    static final String PREFIX = "gm join: ";
+
     private static final long QUIET_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Consumer<String> lines;
@@ -17,7 +19,7 @@ public final class ErrorLines {
 
     /** Prints an error that happens only once. */
     public synchronized void say(String text) {
-        lines.accept("gm join: " + text);
+        lines.accept(PREFIX + text);
     }
 
     /** Prints an error that may recur while its cause lasts. */

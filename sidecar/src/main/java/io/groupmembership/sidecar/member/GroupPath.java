@@ -12,6 +12,10 @@ public record GroupPath(String namespace, String group, String memberId) {
         return view() + "?watch=true";
     }
 
+    public String policy() {
+        return view() + "/policy";
+    }
+
     String join() {
         return view() + "/members";
     }

@@ -16,7 +16,9 @@ import java.util.Optional;
  *       that is its predecessor, and this instance replaces it. If the incarnation is greater than all that this
  *       process has had, that is its successor, and this instance gives way. Otherwise two processes with the same
  *       memberId would replace each other forever.
- *   <li>409 without one: the membership of this instance has ended. Another instance may join.
+ *   <li>409 {@code older-node}, or an unknown field about readiness: not all nodes know checks yet. Keep asking, because
+ *       an upgrade may be under way.
+ *   <li>Any other 409: the membership of this instance has ended. Another instance may join.
  *   <li>425: the application next to this agent is not running. Repeat the request later.
  *   <li>408, 429 and all 5xx: temporary. Try another node, after the Retry-After if there is one.
  *   <li>All other 4xx: the request is wrong, and repeating it does not help.
@@ -76,6 +78,10 @@ public sealed interface JoinDecision {
         }
         if (status == 425) {
             return new AwaitApplication(wait, describe(problem));
+        }
+        if (problem.type().equals(Problem.TYPE_PREFIX + "older-node")
+                || (status == 400 && ("ready".equals(problem.field()) || "standby".equals(problem.field())))) {
+            return new AskAnother(wait, "--check requires that all nodes are upgraded: " + describe(problem));
         }
         if (status == 409) {
             Long living = problem.incarnation();

@@ -9,6 +9,7 @@ import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -71,6 +72,9 @@ public final class JoinLoop {
         /** An instance that joined later is now the member. */
         record Succeeded(long incarnation) implements Outcome {}
 
+        /** Another process is the member, and this one does not wait for it. */
+        record Taken() implements Outcome {}
+
         /** No node will ever accept this request, or none has answered within the time limit. */
         record Refused(String message) implements Outcome {}
 
@@ -94,10 +98,19 @@ public final class JoinLoop {
         }
     }
 
+    /**
+     * How to join.
+     *
+     * @param waits whether to go on if another process has the memberId
+     * @param replacesAfter how long that member has to end before this process replaces it. Empty if this process waits
+     *     for its end
+     */
+    public record Manner(Candidacy.Role role, boolean waits, Optional<Duration> replacesAfter) {}
+
     private final NodeList nodes;
     private final GroupPath path;
     private final AddressChoice choice;
-    private final Optional<Duration> replacesAfter;
+    private final Manner manner;
     private final Map<String, @Nullable String> metadata;
     private final StopRequest stop;
     private final ErrorLines errors;
@@ -108,15 +121,11 @@ public final class JoinLoop {
 
     private record Announced(UUID instance, Addresses place) {}
 
-    /**
-     * @param replacesAfter how long a member with the same id has to end before this process replaces it. Empty if
-     *     this process waits for its end
-     */
     public JoinLoop(
             NodeList nodes,
             GroupPath path,
             AddressChoice choice,
-            Optional<Duration> replacesAfter,
+            Manner manner,
             Map<String, String> metadata,
             StopRequest stop,
             ErrorLines errors,
@@ -124,7 +133,7 @@ public final class JoinLoop {
         this.nodes = nodes;
         this.path = path;
         this.choice = choice;
-        this.replacesAfter = replacesAfter;
+        this.manner = manner;
         this.metadata = new LinkedHashMap<>(metadata);
         this.stop = stop;
         this.errors = errors;
@@ -167,6 +176,7 @@ public final class JoinLoop {
 
     private Outcome join(@Nullable UUID instance, long highestHeld, Duration patience) {
         Backoff backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
+        Optional<Duration> replacesAfter = manner.replacesAfter();
         long begunNanos = System.nanoTime();
         boolean asked = false;
         Long replaces = null;
@@ -228,6 +238,10 @@ public final class JoinLoop {
                 }
                 case JoinDecision.DrawNewInstance _ -> {
                     return new Outcome.InstanceEnded();
+                }
+                case JoinDecision.TakePlaceOf _
+                when !manner.waits() -> {
+                    return new Outcome.Taken();
                 }
                 case JoinDecision.TakePlaceOf _
                 when replacesAfter.isEmpty() -> {
@@ -331,7 +345,9 @@ public final class JoinLoop {
                 instance == null ? null : instance.toString(),
                 replaces,
                 metadata(when),
-                place.keep ? true : null));
+                place.keep ? true : null,
+                manner.role() == Candidacy.Role.LEADS_WHEN_READY ? false : null,
+                manner.role() == Candidacy.Role.STANDS_BY ? true : null));
     }
 
     /**

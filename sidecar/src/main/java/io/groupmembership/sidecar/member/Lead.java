@@ -63,7 +63,13 @@ final class Lead {
                     case Step.Nothing _ -> board.awaitNews(version, IDLE.toNanos());
                     case Step.Wait wait -> board.awaitNews(version, wait.nanos());
                     case Step.GiveUp up -> repeat(step, "can't give up the lead: ", node -> giveUp(node, up.token()));
-                    case Step.AskForToken _ -> repeat(step, "can't ask for the lead: ", this::askForToken);
+                    case Step.AskForToken _ ->
+                        repeat(step, "can't ask for the lead: ", node -> amend(node, "{\"lead\":true}"));
+                    case Step.Report report ->
+                        repeat(
+                                step,
+                                "can't report the check: ",
+                                node -> amend(node, "{\"ready\":" + report.ready() + "}"));
                 }
             }
         } catch (InterruptedException e) {
@@ -118,8 +124,8 @@ final class Lead {
         return status == 400 ? send(node, NodeRequest.write("POST", membership, key, "{\"lead\":false}")) : status;
     }
 
-    private int askForToken(ServerUrl node) throws IOException {
-        return send(node, new NodeRequest("POST", membership, List.of(), "{\"lead\":true}"));
+    private int amend(ServerUrl node, String change) throws IOException {
+        return send(node, new NodeRequest("POST", membership, List.of(), change));
     }
 
     private int send(ServerUrl node, NodeRequest request) throws IOException {

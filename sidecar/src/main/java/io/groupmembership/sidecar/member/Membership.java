@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If somebody else has ended the membership for good: stop. If another instance has replaced this one: stop too,
  *       or, if the agent would just be restarted without knowing its successor, wait until the name is free. If the
  *       incarnation has left for another reason: join again as a new instance.
- *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link Unreached}).
+ *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link Unreached}). If
+ *       the application answers the heartbeats, also wait until it does.
  *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
  *       the same join.
  *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
@@ -47,6 +48,9 @@ public final class Membership {
 
         /** The nodes refuse this member, or their answers make no sense. */
         record Refused(String message) implements Ending {}
+
+        /** Another process has the member's name, and this one does not wait for it. */
+        record NameTaken(String message) implements Ending {}
 
         /** Others have ended the membership for good. */
         record TakenAway(String message) implements Ending {}
@@ -157,6 +161,10 @@ public final class Membership {
                 case JoinLoop.Outcome.Refused refused -> {
                     return new Ending.Refused(refused.message());
                 }
+                case JoinLoop.Outcome.Taken _ -> {
+                    return new Ending.NameTaken(
+                            "another process is the member " + path.memberId() + " of " + path.group());
+                }
                 case JoinLoop.Outcome.Succeeded successor -> {
                     boolean _ = lose(board.now().view(), "replaced");
                     admission = null;
@@ -237,6 +245,10 @@ public final class Membership {
             member = true;
             admission = new Admission(in, System.nanoTime());
             board.readers().lending().accepted(in.askedNanos());
+            board.application()
+                    .policy(
+                            membership.lease().intervalMillis(),
+                            membership.lease().misses());
             board.admitted(highestHeld, membership.view(), membership.monitor());
             follower = new GroupFollower(nodes, path, board, stop, errors, random, in);
         }
@@ -309,6 +321,12 @@ public final class Membership {
     private boolean startAnew(Backoff rejoin, Unreached.Heard heard) {
         if (stop.pause(pauseIfUnreached(heard).orElseGet(rejoin::next))) {
             return false;
+        }
+        for (Optional<String> why = heartbeats.whySilent(); why.isPresent(); why = heartbeats.whySilent()) {
+            errors.sayAtTimes("waiting to join again until the application answers: " + why.get());
+            if (stop.pause(SOONEST_LOOK)) {
+                return false;
+            }
         }
         instance = UUID.randomUUID();
         board.joining(instance);

@@ -10,6 +10,9 @@ import java.util.Deque;
  * end the membership. If too many lines are waiting, the oldest are dropped.
  */
 public final class OutputLines {
+    /** How long it is worth waiting for a slow reader. */
+    public static final Duration LIMIT = Duration.ofMillis(500);
+
     private static final int MAX_WAITING = 1_000;
 
     private final PrintStream out;

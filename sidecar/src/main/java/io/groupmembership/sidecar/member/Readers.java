@@ -79,6 +79,14 @@ public final class Readers {
         }
     }
 
+    /** No process is left of the command for which this reader stood. That ends their own promises too. */
+    public void applicationEnded(String name) {
+        synchronized (board) {
+            close(name);
+            board.candidacy().applicationEnded(connected.keySet());
+        }
+    }
+
     Candidacy.Goodbye goodbye(boolean applicationEnded) {
         synchronized (board) {
             return board.candidacy().goodbye(applicationEnded, connected.keySet(), board.nanos());

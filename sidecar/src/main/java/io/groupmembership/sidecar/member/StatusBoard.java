@@ -53,6 +53,7 @@ public final class StatusBoard {
     private final boolean leased;
     private Listener listener = NOBODY;
     private final Readers readers = new Readers(this);
+    private final ApplicationState application;
 
     /** {@code MEMBER} from the admission on, whatever the lease says. */
     private MemberState phase = MemberState.JOINING;
@@ -79,6 +80,7 @@ public final class StatusBoard {
         this.memberName = memberName;
         this.clock = clock;
         this.leased = leased;
+        this.application = new ApplicationState(this, memberName, lines);
     }
 
     /**
@@ -123,6 +125,10 @@ public final class StatusBoard {
         return readers;
     }
 
+    public ApplicationState application() {
+        return application;
+    }
+
     /** The lead of the present incarnation. Use it only with this board's lock. */
     Candidacy candidacy() {
         return candidacy;
@@ -149,6 +155,12 @@ public final class StatusBoard {
         }
     }
 
+    /** Ends the waits in {@link #awaitNews}, for news that the board does not have. */
+    public synchronized void wake() {
+        version++;
+        notifyAll();
+    }
+
     /** Reports a change of the lead, if there is one, and wakes waiting threads. */
     synchronized void publish() {
         long token = now().leads() ? candidacy.token() : 0;
@@ -159,8 +171,7 @@ public final class StatusBoard {
             lines.accept("leading " + memberName + " token " + token);
         }
         toldToken = token;
-        version++;
-        notifyAll();
+        wake();
     }
 
     /**
@@ -193,7 +204,7 @@ public final class StatusBoard {
         incarnation = newIncarnation;
         view = firstView;
         monitor = newMonitor;
-        candidacy = new Candidacy(newIncarnation, new Promises());
+        candidacy = application.newCandidacy(newIncarnation);
         lag = new StreamLag(clock.nanos());
         if (leased) {
             line("admitted", admission());
@@ -210,9 +221,10 @@ public final class StatusBoard {
         fenceIfOver();
         view = number;
         if (own != null) {
-            candidacy.listed(own.heldBack(), own.order());
+            candidacy.listed(own.drained(), own.ready(), own.order());
         }
         candidacy.saw(number, leads);
+        application.saw(leads);
         lag.reached(number);
         publish();
     }
@@ -224,7 +236,7 @@ public final class StatusBoard {
         publish();
     }
 
-    long nanos() {
+    public long nanos() {
         return clock.nanos();
     }
 
@@ -256,6 +268,7 @@ public final class StatusBoard {
         fenceIfOver();
         if (ofIncarnation == incarnation) {
             candidacy.heardOf(number);
+            application.pinged(intervalNanos);
             lag.heardOf(number, intervalNanos, clock.nanos());
             publish();
         }

@@ -384,8 +384,7 @@ class LocalApiTest {
         "DELETE,/v1/nothing,404",
         "PUT,/v1/self,405",
         "PUT,/v1/view,405",
-        "DELETE,/v1/watch,405",
-        "POST,/healthz,405"
+        "DELETE,/v1/watch,405"
     })
     void anUnsupportedRequestIsRefusedWithAProblem(String method, String path, int status) throws IOException {
         try (HttpCall call = open(NodeRequest.write(method, path, "k", "{}"))) {

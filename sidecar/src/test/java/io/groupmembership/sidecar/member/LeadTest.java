@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
@@ -46,9 +47,16 @@ class LeadTest {
         ErrorLines errors = new ErrorLines(_ -> {});
         JoinLoop.Addresses place = new JoinLoop.Addresses("10.0.0.1:7000", "udp", "10.0.0.1:7118");
         JoinLoop joinLoop = new JoinLoop(
-                nodes, path, _ -> place, Optional.of(Duration.ZERO), Map.of(), stop, errors, new Random(2));
-        membership = new Membership(
-                nodes, path, joinLoop, board, stop, errors, new Random(3), Heartbeats.BY_THE_APPLICATION, false);
+                nodes,
+                path,
+                _ -> place,
+                new JoinLoop.Manner(Role.UNCHECKED, true, Optional.of(Duration.ZERO)),
+                Map.of(),
+                stop,
+                errors,
+                new Random(2));
+        membership =
+                new Membership(nodes, path, joinLoop, board, stop, errors, new Random(3), new Heartbeats() {}, false);
         ending = CompletableFuture.supplyAsync(membership::live, Thread.ofVirtual()::start);
         await().until(() -> node.watchesSeen().size() == 1);
     }

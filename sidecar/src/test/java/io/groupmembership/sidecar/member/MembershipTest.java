@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
@@ -44,6 +45,7 @@ class MembershipTest {
     private final StopRequest stop = new StopRequest();
     private final AtomicLong answeredFor = new AtomicLong();
     private final List<Integer> keyIds = new CopyOnWriteArrayList<>();
+    private volatile Optional<String> silence = Optional.empty();
     private final Heartbeats heartbeats = new Heartbeats() {
         @Override
         public void adopt(long incarnation, Optional<HeartbeatKey> key) {
@@ -54,6 +56,11 @@ class MembershipTest {
         @Override
         public void end() {
             answeredFor.set(0);
+        }
+
+        @Override
+        public Optional<String> whySilent() {
+            return silence;
         }
     };
     private final CompletableFuture<Membership.Ending> ending = new CompletableFuture<>();
@@ -80,8 +87,15 @@ class MembershipTest {
         NodeList nodes = new NodeList(List.of(addresses), new Random(1));
         GroupPath path = new GroupPath("default", "payments", "a");
         ErrorLines errors = new ErrorLines(new PrintStream(err, true, StandardCharsets.UTF_8)::println);
-        JoinLoop joinLoop =
-                new JoinLoop(nodes, path, choice, replacesAfter, Map.of("zone", "eu-1"), stop, errors, new Random(2));
+        JoinLoop joinLoop = new JoinLoop(
+                nodes,
+                path,
+                choice,
+                new JoinLoop.Manner(Role.UNCHECKED, true, replacesAfter),
+                Map.of("zone", "eu-1"),
+                stop,
+                errors,
+                new Random(2));
         Membership membership = new Membership(
                 nodes, path, joinLoop, board, stop, errors, new Random(3), heartbeats, waitsWhenReplaced);
         Thread.ofVirtual().start(() -> {
@@ -749,5 +763,35 @@ class MembershipTest {
 
     private static HostPort deadPort() {
         return new HostPort("127.0.0.1", FreePorts.next());
+    }
+
+    @Test
+    void aRemovedMemberJoinsAgainOnlyWhenItsApplicationAnswers() {
+        silence = Optional.of("Connection refused");
+        node.onJoinAdmit(17, 3).onJoinAdmit(18, 5);
+        start(node.address());
+        awaitMember(17);
+
+        node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+
+        await().until(() -> err.toString(StandardCharsets.UTF_8).contains("until the application answers"));
+        assertThat(node.seen("POST")).hasSize(1);
+        silence = Optional.empty();
+        awaitMember(18);
+    }
+
+    @Test
+    void aJoinWaitsForNodesThatAreTooOldAndSaysSo() {
+        node.onJoin(Answer.of(400, FakeNode.problem(400, "unknown field", "standby", null)))
+                .onJoin(Answer.of(
+                        409, FakeNode.problem(409, "level 5", null, null).replace(":x", ":older-node")))
+                .onJoinAdmit(17, 3);
+
+        start(node.address());
+
+        awaitMember(17);
+        assertThat(node.seen("POST").stream().map(MembershipTest::instanceOf).distinct())
+                .hasSize(1);
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("--check requires that all nodes are upgraded");
     }
 }

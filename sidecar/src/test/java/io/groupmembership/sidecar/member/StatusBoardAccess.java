@@ -18,7 +18,7 @@ public final class StatusBoardAccess {
 
     /** The member is drained while it leads with this token. */
     public static void drained(StatusBoard board, long token) {
-        board.view(board.now().view() + 1, true, new GroupEvent.Lead(true, token));
+        board.view(board.now().view() + 1, true, new GroupEvent.Lead(true, true, token));
     }
 
     /** What the agent would ask of the nodes now. */

@@ -86,7 +86,7 @@ class StatusBoardTest {
         StatusBoardAccess.drained(board, 17);
         assertThat(StatusBoardAccess.next(board)).as("nobody has asked").isEqualTo(new Step.GiveUp(17));
 
-        board.view(5, true, new GroupEvent.Lead(false, 20));
+        board.view(5, true, new GroupEvent.Lead(false, true, 20));
         Self answer = board.readers()
                 .open(Promises.UNNAMED, OptionalLong.empty())
                 .answer()
@@ -103,7 +103,7 @@ class StatusBoardTest {
         clock.advance(LEASE.plusMillis(10));
         assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(20));
 
-        board.view(6, false, new GroupEvent.Lead(true, 0));
+        board.view(6, false, new GroupEvent.Lead(true, true, 0));
         assertThat(board.now().token()).as("a token never becomes smaller").isEqualTo(20);
         assertThat(board.now().incarnation()).isEqualTo(17);
         assertThat(lines())

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param replaces the current incarnation under this memberId, which the joiner replaces
  * @param metadata the application's data for others, at most 4 KiB
  * @param keep whether it rejoins when it answers again after a removal; only without an agent
+ * @param ready false if it joins as not ready, and so can't lead until it is reported ready
+ * @param standby whether it joins as not ready, but may lead all the same; only with the heartbeat mode udp
  */
 public record JoinRequest(
         @Nullable String memberId,
@@ -23,4 +25,19 @@ public record JoinRequest(
         @Nullable String instance,
         @Nullable Long replaces,
         @Nullable Map<String, @Nullable String> metadata,
-        @Nullable Boolean keep) {}
+        @Nullable Boolean keep,
+        @Nullable Boolean ready,
+        @Nullable Boolean standby) {
+    /** For a member that is ready at once. */
+    public JoinRequest(
+            @Nullable String memberId,
+            @Nullable String address,
+            @Nullable String heartbeat,
+            @Nullable String heartbeatAddress,
+            @Nullable String instance,
+            @Nullable Long replaces,
+            @Nullable Map<String, @Nullable String> metadata,
+            @Nullable Boolean keep) {
+        this(memberId, address, heartbeat, heartbeatAddress, instance, replaces, metadata, keep, null, null);
+    }
+}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param fenced whether the member is always fenced before it is removed: true with an agent, false without one
  * @param drained whether it gets no more work, because an operator has drained it; absent in most members, like the
  *     next two
- * @param ready false if its application is not ready to lead
+ * @param ready false if its application is not ready for work. Only a standby can lead then
  * @param leadOrder the member with the smallest value leads; the incarnation if absent; 0: it can't lead
  */
 public record Member(
@@ -35,5 +35,10 @@ public record Member(
 
     public boolean isDrained() {
         return Boolean.TRUE.equals(drained);
+    }
+
+    /** Whether it should get work: it is ready, and not drained. */
+    public boolean serves() {
+        return !isDrained() && !Boolean.FALSE.equals(ready);
     }
 }

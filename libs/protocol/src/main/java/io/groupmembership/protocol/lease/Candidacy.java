@@ -17,6 +17,8 @@ import java.util.Set;
  *   <li>A member without a token that is not held back asks for a new one.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
  *       has seen, and tokens that others have used.
+ *   <li>An agent that checks its application reports the result until a view shows it. The {@link Role} says what that
+ *       means for the lead.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -26,12 +28,23 @@ public class Candidacy {
     public sealed interface Step {
         record Nothing() implements Step {}
 
-        /** Promises are left for this long, unless they are given back. */
+        /** Promises or a pause are left for this long. Promises may be given back sooner. */
         record Wait(long nanos) implements Step {}
 
         record GiveUp(long token) implements Step {}
 
         record AskForToken() implements Step {}
+
+        record Report(boolean ready) implements Step {}
+    }
+
+    /** What the agent's check of its application means for the lead. */
+    public enum Role {
+        UNCHECKED,
+        /** It joins as not ready, and leads only while its check passes. */
+        LEADS_WHEN_READY,
+        /** Its application runs only while it leads, so it may lead although it is not ready. */
+        STANDS_BY
     }
 
     /** How a member that has stepped down may end. */
@@ -46,6 +59,7 @@ public class Candidacy {
 
     private final long incarnation;
     private final Promises promises;
+    private final Role role;
     /** As in the newest view; 0 if the member can't lead. */
     private long order;
     /** The largest order so far. */
@@ -56,8 +70,19 @@ public class Candidacy {
     private boolean heldBack;
     private boolean named;
     private boolean voided;
+    private boolean drained;
+    private boolean listedAsReady;
+    private boolean passes;
+    private OptionalLong pauseEndsNanos = OptionalLong.empty();
 
+    /** Without a check. */
     public Candidacy(long incarnation, Promises promises) {
+        this(incarnation, promises, Role.UNCHECKED);
+    }
+
+    public Candidacy(long incarnation, Promises promises, Role role) {
+        this.role = role;
+        this.listedAsReady = role == Role.UNCHECKED;
         this.incarnation = incarnation;
         this.promises = promises;
         this.order = incarnation;
@@ -66,11 +91,14 @@ public class Candidacy {
 
     // ---- what the nodes say
 
-    /**
-     * The member's own entry in the next view.
-     *
-     * @param isHeldBack whether it is drained or not ready
-     */
+    /** The member's own entry in the next view. */
+    public void listed(boolean isDrained, boolean isReady, long newOrder) {
+        drained = isDrained;
+        listedAsReady = isReady;
+        listed(isDrained || (!isReady && role != Role.STANDS_BY), newOrder);
+    }
+
+    /** The part of that entry which decides about the lead. */
     public void listed(boolean isHeldBack, long newOrder) {
         heldBack = isHeldBack;
         order = newOrder;
@@ -91,6 +119,17 @@ public class Candidacy {
         voided |= view >> Limits.EPOCH_SHIFT > incarnation >> Limits.EPOCH_SHIFT;
     }
 
+    // ---- what the check says
+
+    public void checked(boolean isPassing) {
+        passes = isPassing;
+    }
+
+    /** Whether the member should get work, provided that its lease is valid. */
+    public boolean serves() {
+        return !drained && (role == Role.UNCHECKED ? listedAsReady : passes);
+    }
+
     // ---- what the application is told
 
     /** The fencing token: the incarnation, or the larger number with which the member may lead again. */
@@ -100,7 +139,7 @@ public class Candidacy {
 
     /** Whether the member leads, provided that its lease is valid. */
     public boolean leads() {
-        return named && order > retired && !voided;
+        return named && order > retired && !voided && (passes || role != Role.LEADS_WHEN_READY);
     }
 
     /** Whether the agent must join again, as a new instance. */
@@ -149,9 +188,28 @@ public class Candidacy {
         }
     }
 
+    /** Retires this token if it is the present one, and asks for no other before the given time. */
+    public void resign(long usedToken, long untilNanos) {
+        if (usedToken == token && token > retired) {
+            retired = token;
+            pauseEndsNanos = OptionalLong.of(untilNanos);
+        }
+    }
+
+    /** Giving up comes first, because nobody leads meanwhile. */
     public Step next(long nowNanos) {
+        Step step = nextAboutLead(nowNanos);
+        boolean reports = role != Role.UNCHECKED && passes != listedAsReady;
+        return reports && !(step instanceof Step.GiveUp) ? new Step.Report(passes) : step;
+    }
+
+    private Step nextAboutLead(long nowNanos) {
+        if (order == 0 && heldBack) {
+            return new Step.Nothing();
+        }
         if (order == 0) {
-            return heldBack ? new Step.Nothing() : new Step.AskForToken();
+            long pauseNanos = pauseEndsNanos.orElse(nowNanos) - nowNanos;
+            return pauseNanos > 0 ? new Step.Wait(pauseNanos) : new Step.AskForToken();
         }
         if (order > retired) {
             return new Step.Nothing();
@@ -161,13 +219,19 @@ public class Candidacy {
     }
 
     /**
-     * @param applicationEnded whether no process of the application is left. A reader that is still connected then
-     *     belongs to something else, and keeps its promise
+     * No process of the application is left. A reader that is still connected belongs to something else, and keeps its
+     * promise.
+     *
      * @param connected the named readers whose streams are open
      */
+    public void applicationEnded(Set<String> connected) {
+        promises.retainOnly(connected);
+    }
+
+    /** The parameters are explained at {@link #applicationEnded}. */
     public Goodbye goodbye(boolean applicationEnded, Set<String> connected, long nowNanos) {
         if (applicationEnded) {
-            promises.retainOnly(connected);
+            applicationEnded(connected);
         }
         if (promises.leftNanos(nowNanos) == 0) {
             return Goodbye.LEAVE;

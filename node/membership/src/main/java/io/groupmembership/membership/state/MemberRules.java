@@ -295,7 +295,9 @@ class MemberRules {
             case Command.Amendment.Ready(boolean ready) ->
                 holdBack(member, new LeadEligibility(leading.drained(), !ready, leading.order()), next);
             case Command.Amendment.Leads(boolean willing) ->
-                willing ? member.leading(inOrder(leading)) : member.leading(leading.inOrder(LeadEligibility.NEVER));
+                willing
+                        ? member.leading(inOrder(member, leading))
+                        : member.leading(leading.inOrder(LeadEligibility.NEVER));
             case Command.Amendment.GivesUp(long token) ->
                 isPresentToken(token, leading) ? member.leading(leading.inOrder(LeadEligibility.NEVER)) : member;
             case Command.Amendment.Described(var metadata) ->
@@ -314,11 +316,11 @@ class MemberRules {
      * since.
      */
     private Member holdBack(Member member, LeadEligibility leading, NextView next) {
-        if (leading.isHeldBack()) {
+        if (leading.holdsBack(member.spec())) {
             return member.leading(
                     mayBelieveToLead(member, next.group()) ? leading : leading.inOrder(LeadEligibility.NEVER));
         }
-        return member.leading(member.spec().hasAgent() ? leading : inOrder(leading));
+        return member.leading(member.spec().hasAgent() ? leading : inOrder(member, leading));
     }
 
     boolean mayBelieveToLead(Member member, GroupState group) {
@@ -328,8 +330,8 @@ class MemberRules {
                         .isPresent();
     }
 
-    private LeadEligibility inOrder(LeadEligibility leading) {
-        boolean waits = leading.order() == LeadEligibility.NEVER && !leading.isHeldBack();
+    private LeadEligibility inOrder(Member member, LeadEligibility leading) {
+        boolean waits = leading.order() == LeadEligibility.NEVER && !leading.holdsBack(member.spec());
         return waits ? leading.inOrder(nextOrder()) : leading;
     }
 

@@ -62,7 +62,14 @@ final class NextView {
                 tables.groups().memberCount());
         tables.nodes().addLoad(slot, 1);
         Member member = new Member(
-                spec, incarnation, 1, slot, Math.toIntExact(group.policy().leaseMillis()), 0, null, leading);
+                spec,
+                incarnation,
+                1,
+                slot,
+                Math.toIntExact(group.policy().leaseMillis()),
+                0,
+                null,
+                spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading);
         group.members().add(member);
         tables.kept().joined(group.key(), spec);
         joined.add(member.inHistory());

@@ -3,7 +3,7 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.protocol.lease.Promises;
 
 /** A process that asks its agent whether it leads, and relies on each answer for as long as the answer says. */
-final class Application extends Actor {
+final class Application extends Actor implements Leader {
     private static final long POLL_NANOS = 500 * World.MILLI;
 
     /** How it asks. */
@@ -41,7 +41,12 @@ final class Application extends Actor {
     }
 
     @Override
-    String name() {
+    public LeadAgent agent() {
+        return agent;
+    }
+
+    @Override
+    public String name() {
         return "the application of " + agent.name() + " (" + kind + ")";
     }
 
@@ -72,8 +77,8 @@ final class Application extends Actor {
         toAgent(() -> agent.closed(name));
     }
 
-    /** The token with which it acts now; 0 if it does not lead. A pause does not change that: it may act after it. */
-    long leadsWith() {
+    @Override
+    public long leadsWith() {
         return alive && untilNanos - clock.at(world.now()) > 0 ? token : 0;
     }
 

@@ -70,6 +70,9 @@ class Client extends Actor {
     /** @param intervalNanos 0 in a confirmation */
     void heardOf(long view, long intervalNanos) {}
 
+    /** A confirmation has granted this lease. */
+    void granted(long leaseNanos) {}
+
     boolean asksWhenFenced() {
         return true;
     }
@@ -108,6 +111,11 @@ class Client extends Actor {
         return Map.of();
     }
 
+    /** Adds what the member says about its readiness. */
+    MemberSpec described(MemberSpec spec) {
+        return spec;
+    }
+
     /** Sends a request to any node. */
     void ask(Command command, Consumer<Result> answer) {
         simulation.request(this, command, answer);
@@ -115,8 +123,8 @@ class Client extends Actor {
 
     void join() {
         int attempt = ++asking;
-        MemberSpec spec = MemberSpec.of(
-                memberId, "h:" + (PORT + place), mode, "h:" + (PORT + place), Optional.of(instance), metadata());
+        MemberSpec spec = described(MemberSpec.of(
+                memberId, "h:" + (PORT + place), mode, "h:" + (PORT + place), Optional.of(instance), metadata()));
         UUID asked = instance;
         simulation.checks.asked(group, memberId, asked);
         ask(
@@ -245,6 +253,7 @@ class Client extends Actor {
 
     void confirmed(long incarnation, int epoch, long sequence, long ackSentNanos, long leaseNanos, long view) {
         if (heartbeat.confirmed(incarnation, epoch, sequence, ackSentNanos, leaseNanos, clockNow())) {
+            granted(leaseNanos);
             heardOf(view, 0);
         }
         simulation.checks.touched(this);

@@ -47,6 +47,8 @@ record Fault(Kind kind, long atMillis, long seed) {
             case CRASH_SUSPECTING -> ofNodes.crashWhoeverSuspects();
             case STOP_LEADER_OF_CUT -> ofNodes.stopLeaderWithCut();
             case APPLICATIONS -> simulation.hasApplications = true;
+            case COMMANDS -> simulation.hasCommands = true;
+            case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
             case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
             case DRAIN -> ofLeaders.drain();
@@ -112,7 +114,9 @@ record Fault(Kind kind, long atMillis, long seed) {
         RESTART_APPLICATION,
         ACKNOWLEDGE_UNASKED,
         FORCED_RECOVERY,
-        RESTORE
+        RESTORE,
+        COMMANDS,
+        FAIL_CHECK
     }
 
     /** From what a plan for the lead draws in addition. */
@@ -128,6 +132,10 @@ record Fault(Kind kind, long atMillis, long seed) {
             Kind.PAUSE_APPLICATION,
             Kind.RESTART_APPLICATION,
             Kind.ACKNOWLEDGE_UNASKED);
+
+    /** From what a plan with commands and checks draws in addition. */
+    static final List<Kind> OF_COMMANDS = List.of(
+            Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.PAUSE_MEMBER, Kind.KILL_MEMBER, Kind.SHRINK_POLICY);
 
     /** From what a plan draws; what stands here more than once is drawn more often. */
     static final List<Kind> DRAWN = List.of(

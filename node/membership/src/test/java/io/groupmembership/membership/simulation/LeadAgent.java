@@ -4,12 +4,16 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
+import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class LeadAgent extends Client {
     private static final long REPEAT_NANOS = 2 * World.SECOND;
     private static final long READERS_NANOS = 2 * World.SECOND;
+
+    private static final String COMMAND = "the command";
 
     final List<Application> applications = new ArrayList<>();
 
@@ -46,6 +52,15 @@ final class LeadAgent extends Client {
     private long sentNanos;
     private boolean applicationEnded;
     private boolean saidGoodbye;
+
+    private final Role role;
+    private final boolean whileLeader;
+    private final long stopNanos;
+    private boolean healthy = true;
+    private long intervalNanos = World.SECOND;
+    private StopTime stopTime = StopTime.of(0, 0, 0);
+    private @Nullable LeaderCommand command;
+    private final List<LeaderCommand> stopped = new ArrayList<>();
 
     private static final class Watcher {
         final Application application;
@@ -86,8 +101,19 @@ final class LeadAgent extends Client {
         this.simulation = simulation;
         this.world = simulation.world;
         SplittableRandom random = new SplittableRandom(~number);
-        this.hasCommand = random.nextBoolean();
+        SplittableRandom ofCommand = new SplittableRandom(number + 1);
+        boolean mayHaveMore = simulation.hasCommands && hasLease();
+        this.whileLeader = mayHaveMore && ofCommand.nextInt(3) > 0;
+        this.role = !mayHaveMore || ofCommand.nextInt(3) == 0
+                ? Role.UNCHECKED
+                : whileLeader ? Role.STANDS_BY : Role.LEADS_WHEN_READY;
+        this.stopNanos = ofCommand.nextInt(3) * 700L * World.MILLI;
+        this.hasCommand = random.nextBoolean() || whileLeader;
         List<Application.Kind> kinds = List.of(Application.Kind.values());
+        if (whileLeader) {
+            applications.add(new Application(simulation, this, kinds.get(random.nextInt(1, 3)), false));
+            return;
+        }
         applications.add(new Application(simulation, this, kinds.get(random.nextInt(3)), hasCommand));
         if (random.nextInt(3) == 0) {
             // beside a command, only a reader with a name is protected
@@ -102,12 +128,31 @@ final class LeadAgent extends Client {
         applications.forEach(Application::start);
     }
 
+    List<Leader> leaders() {
+        List<Leader> all = new ArrayList<>(applications);
+        all.addAll(stopped);
+        if (command != null) {
+            all.add(command);
+        }
+        return all;
+    }
+
     // ---- the membership
+
+    @Override
+    MemberSpec described(MemberSpec spec) {
+        return switch (role) {
+            case UNCHECKED -> spec;
+            case LEADS_WHEN_READY -> spec.leadingWhenReady();
+            case STANDS_BY -> simulation.parts.nodesKnowStandbys() ? spec.standingBy() : spec.leadingWhenReady();
+        };
+    }
 
     @Override
     void joined(Result.Joined answer, boolean isNew) {
         if (isNew) {
-            candidacy = simulation.newCandidacy(heartbeat.incarnation(), this::clockNow);
+            candidacy = simulation.newCandidacy(heartbeat.incarnation(), role, this::clockNow);
+            candidacy.checked(passes());
             lag = simulation.parts.streamLag(clockNow());
             knownView = answer.view() - 1;
             fullViewNeeded = !answer.created();
@@ -142,7 +187,13 @@ final class LeadAgent extends Client {
     }
 
     @Override
+    void granted(long leaseNanos) {
+        stopTime = StopTime.of(stopNanos, intervalNanos, leaseNanos);
+    }
+
+    @Override
     void heardOf(long view, long intervalNanos) {
+        this.intervalNanos = intervalNanos == 0 ? this.intervalNanos : intervalNanos;
         candidacy.heardOf(view);
         lag.heardOf(view, intervalNanos, clockNow());
         if (intervalNanos == 0 && heartbeat.isValid(clockNow())) {
@@ -207,7 +258,9 @@ final class LeadAgent extends Client {
         } else {
             knownView = event.view();
             fullViewNeeded = false;
-            event.own().ifPresent(own -> candidacy.listed(own.isHeldBack(), own.leadOrder()));
+            event.own()
+                    .ifPresent(own -> candidacy.listed(
+                            own.orUsual().drained(), !own.orUsual().unready(), own.leadOrder()));
             candidacy.saw(event.view(), event.leads());
             lag.reached(event.view());
         }
@@ -224,6 +277,9 @@ final class LeadAgent extends Client {
         }
         if (!believes() || !candidacy.leads()) {
             return new Application.Answer(0, 0, receipt);
+        }
+        if (role == Role.LEADS_WHEN_READY && !passes()) {
+            throw new Violation("readiness: " + name() + " says that it leads, but its check fails");
         }
         candidacy.promise(reader, leaseEndsNanos, now);
         return new Application.Answer(candidacy.token(), leaseEndsNanos, 0);
@@ -262,12 +318,67 @@ final class LeadAgent extends Client {
         });
     }
 
+    // ---- the check and the command
+
+    boolean isChecked() {
+        return role != Role.UNCHECKED;
+    }
+
+    boolean standsBy() {
+        return role == Role.STANDS_BY;
+    }
+
+    boolean passes() {
+        return healthy && (!whileLeader || (command != null && !command.isStopping()));
+    }
+
+    /** Call this on the agent's thread. */
+    void setHealthy(boolean isHealthy) {
+        healthy = isHealthy;
+        changed();
+    }
+
+    void wake() {
+        world.timer(this, world.now(), this::changed);
+    }
+
+    private void supervise() {
+        if (command != null) {
+            command.follow(answer(COMMAND), stopTime);
+            if (standsBy() && !healthy) {
+                candidacy.resign(command.token, clockNow() + world.between(0, 4 * World.SECOND));
+                command.follow(answer(COMMAND), stopTime);
+            }
+            if (command.isStopping()) {
+                candidacy.resign(command.token, clockNow());
+            }
+            if (command.hasEnded()) {
+                stopped.add(command);
+                command = null;
+                candidacy.applicationEnded(connected.keySet());
+            }
+        }
+        if (command == null && wants && believes() && candidacy.leads()) {
+            CommandDeadline deadline = simulation.parts.deadline(leaseEndsNanos, stopTime);
+            if (!deadline.isStopping(clockNow())) {
+                command = new LeaderCommand(simulation, this, answer(COMMAND).token(), deadline);
+                simulation.leadChecks.told(command);
+                wake();
+            }
+        }
+    }
+
     // ---- what follows from a change
 
     private void changed() {
         if (wants && hasLease() && candidacy.isVoid() && heartbeat.holds(heartbeat.incarnation())) {
             world.tell(() -> name() + " hears of a later epoch");
             anew();
+        }
+        candidacy.checked(passes());
+        if (whileLeader) {
+            supervise();
+            candidacy.checked(passes());
         }
         connected.forEach((reader, watcher) -> {
             Application.Answer answer = answer(reader);
@@ -301,6 +412,7 @@ final class LeadAgent extends Client {
             case Step.Nothing _ -> sent = step;
             case Step.Wait wait -> leadAlarm.in(wait.nanos());
             case Step.GiveUp up -> repeat(step, () -> giveUp(up.token()));
+            case Step.Report report -> repeat(step, () -> alsoLate(amend(new Amendment.Ready(report.ready()))));
             case Step.AskForToken _ -> repeat(step, () -> alsoLate(amend(new Amendment.Leads(true))));
         }
     }
@@ -357,6 +469,9 @@ final class LeadAgent extends Client {
     @Override
     void dieWithApplication() {
         applications.forEach(Application::die);
+        if (command != null) {
+            command.kill();
+        }
         die();
     }
 
@@ -366,7 +481,10 @@ final class LeadAgent extends Client {
         if (left) {
             return;
         }
-        applicationEnded = hasCommand && world.chance(0.8);
+        applicationEnded = whileLeader || (hasCommand && world.chance(0.8));
+        if (command != null) {
+            command.kill();
+        }
         if (applicationEnded) {
             applications.stream().filter(one -> one.ofCommand).forEach(Application::die);
         }

@@ -32,14 +32,14 @@ final class LeadChecks {
     }
 
     /** One leader, and growing tokens. Only an answer starts a belief, so this is the moment to check. */
-    void told(Application application) {
+    void told(Leader application) {
         long token = application.leadsWith();
-        LeadAgent agent = application.agent;
+        LeadAgent agent = application.agent();
         if (token == 0) {
             return;
         }
         for (LeadAgent other : simulation.agents()) {
-            for (Application rival : other.applications) {
+            for (Leader rival : other.leaders()) {
                 boolean sameTerm = other == agent && rival.leadsWith() == token;
                 if (other.group.equals(agent.group) && rival.leadsWith() != 0 && !sameTerm) {
                     throw new Violation("two leaders: " + application.name() + " leads with " + token + ", and "
@@ -76,10 +76,15 @@ final class LeadChecks {
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
     void complete(MembershipState state) {
         for (LeadAgent agent : simulation.agents()) {
-            Optional<Member> member = agent.memberIn(state);
-            if (!agent.alive
-                    || !agent.wants
-                    || member.filter(one -> one.hasLease() && !one.isHeldBack()).isEmpty()) {
+            Optional<Member> member = agent.memberIn(state).filter(Member::hasLease);
+            if (!agent.alive || !agent.wants || member.isEmpty()) {
+                continue;
+            }
+            boolean unready = member.get().orUsual().unready();
+            if (agent.isChecked() && unready == agent.passes()) {
+                throw new Violation("readiness: the view of " + agent.name() + " contradicts its check");
+            }
+            if (member.get().orUsual().drained() || (unready && !agent.standsBy())) {
                 continue;
             }
             Optional<Member> leader = state.leader(agent.group);
@@ -96,7 +101,7 @@ final class LeadChecks {
     boolean someoneLeads(GroupKey group) {
         return simulation.agents().stream()
                 .filter(agent -> agent.group.equals(group))
-                .flatMap(agent -> agent.applications.stream())
+                .flatMap(agent -> agent.leaders().stream())
                 .anyMatch(application -> application.leadsWith() != 0);
     }
 }

@@ -82,6 +82,14 @@ final class LeadFaults extends Faults {
         });
     }
 
+    void failCheck() {
+        anAgent(agent -> {
+            world.tell(() -> "the application of " + agent.name() + " hangs");
+            agent.take(true, () -> agent.setHealthy(false));
+            later(mostly(World.MILLI, 10 * World.SECOND), () -> agent.take(true, () -> agent.setHealthy(true)));
+        });
+    }
+
     void drainItself() {
         anAgent(agent -> {
             world.tell(() -> agent.name() + " drains itself");

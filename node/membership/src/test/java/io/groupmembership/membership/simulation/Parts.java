@@ -9,9 +9,11 @@ import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -45,6 +47,26 @@ class Parts implements SimulatedState.Mutation {
 
     Candidacy candidacy(long incarnation, LongSupplier clock) {
         return new Candidacy(incarnation, new Promises());
+    }
+
+    Candidacy checkedCandidacy(long incarnation, Candidacy.Role role) {
+        return new Candidacy(incarnation, new Promises(), role);
+    }
+
+    CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
+        return new CommandDeadline(promiseEndsNanos, time);
+    }
+
+    boolean keeperHasDeadline() {
+        return true;
+    }
+
+    boolean waitsForAllProcesses() {
+        return true;
+    }
+
+    boolean nodesKnowStandbys() {
+        return true;
     }
 
     StreamLag streamLag(long nowNanos) {

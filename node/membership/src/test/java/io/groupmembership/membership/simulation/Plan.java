@@ -71,6 +71,21 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults).with(random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending);
     }
 
+    /** Like {@link #ofLead}, with checks, and commands that run only on the leader. Those need the present nodes. */
+    static Plan ofCommands(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Plan usual = ofLead(seed);
+        List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.COMMANDS, 0, 0)));
+        usual.faults.stream()
+                .filter(fault -> fault.kind() != Fault.Kind.OLD_NODES)
+                .forEach(faults::add);
+        for (int i = random.nextInt(2, 12); i > 0; i--) {
+            Fault.Kind kind = Fault.OF_COMMANDS.get(random.nextInt(Fault.OF_COMMANDS.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        return usual.with(faults);
+    }
+
     /** A forced recovery by a node of the previous release, which keeps members and their tokens. */
     private static Plan ofOldSurvivor(long seed) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -19,7 +19,7 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
-    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead);
+    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands);
 
     private Simulate() {}
 
@@ -49,7 +49,8 @@ public final class Simulate {
                     kinds = switch (i + 1 < args.length ? args[i + 1] : "") {
                         case "membership" -> List.of(Plan::of);
                         case "lead" -> List.of(Plan::ofLead);
-                        default -> throw new IllegalArgumentException("--only must be membership or lead");
+                        case "commands" -> List.of(Plan::ofCommands);
+                        default -> throw new IllegalArgumentException("--only must be membership, lead or commands");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

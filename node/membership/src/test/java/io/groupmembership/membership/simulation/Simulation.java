@@ -55,6 +55,8 @@ final class Simulation {
     Releases releases = Releases.CURRENT;
     /** Whether new members have applications, and follow views. */
     boolean hasApplications;
+    /** Whether those applications may have checks, and may run only on the leader. */
+    boolean hasCommands;
 
     UUID cluster = new UUID(1, 2);
     long recoveryEpoch;
@@ -278,7 +280,10 @@ final class Simulation {
         return agents;
     }
 
-    Candidacy newCandidacy(long incarnation, LongSupplier clock) {
+    Candidacy newCandidacy(long incarnation, Candidacy.Role role, LongSupplier clock) {
+        if (hasCommands) {
+            return parts.checkedCandidacy(incarnation, role);
+        }
         return releases == Releases.OLD_AGENTS ? new OldCandidacy(incarnation) : parts.candidacy(incarnation, clock);
     }
 

@@ -8,6 +8,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeadEligibility;
@@ -232,6 +233,27 @@ class LeadEligibilityTest {
     }
 
     @Test
+    void aStandbyLeadsWhileItIsNotReadyButNotWhileItIsDrained() {
+        long first = cluster.in(PAYMENTS, agent("a", 1).standingBy());
+        cluster.in(PAYMENTS, agent("b", 1).standingBy());
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.CONDITIONS);
+        assertThat(leader()).isEqualTo("a");
+        assertThat(amend("a", new Amendment.Ready(true), new Amendment.Ready(false))
+                        .leading())
+                .isEqualTo(new LeadEligibility(false, true, first));
+
+        amend("a", new Amendment.GivesUp(first));
+        amend("a", new Amendment.Described(Map.of("zone", "eu-1")), new Amendment.Leads(true));
+        assertThat(leader()).isEqualTo("b");
+        assertThat(amend("a", new Amendment.Drained(true)).leading().order()).isEqualTo(LeadEligibility.NEVER);
+
+        MembershipState restored = TestCluster.restore(TestCluster.snapshot(cluster.state()));
+        assertThat(Facts.of(restored)).isEqualTo(Facts.of(cluster.state()));
+        assertThat(restored.member(PAYMENTS, "a").orElseThrow().spec().standsBy())
+                .isTrue();
+    }
+
+    @Test
     void orderSurvivesASnapshot() {
         cluster.in(PAYMENTS, agent("a", 1));
         cluster.in(PAYMENTS, agent("b", 1));
@@ -242,6 +264,6 @@ class LeadEligibilityTest {
         assertThat(restored.view(PAYMENTS).flatMap(GroupView::leader)).contains("b");
         assertThat(Objects.requireNonNull(
                         restored.member(PAYMENTS, "a").orElseThrow().leading()))
-                .matches(leading -> !leading.isHeldBack());
+                .matches(leading -> !leading.drained() && !leading.unready());
     }
 }

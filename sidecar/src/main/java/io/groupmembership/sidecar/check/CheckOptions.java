@@ -1,0 +1,32 @@
+package io.groupmembership.sidecar.check;
+
+import io.groupmembership.protocol.HostPort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How to check the application.
+ *
+ * @param failures how many in a row make the member not ready
+ * @param start how long the application may take until it first passes
+ */
+public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start) {
+    /** What passes. */
+    public sealed interface Target {
+        /**
+         * A status of 2xx.
+         *
+         * @param path with the query
+         * @param hostName for the Host header and the certificate, instead of the place's
+         */
+        record Http(boolean tls, HostPort place, String path, Optional<String> hostName, Optional<Path> ca)
+                implements Target {}
+
+        /** An accepted connection. */
+        record Tcp(HostPort place) implements Target {}
+
+        /** An exit code of 0. */
+        record Command(String script) implements Target {}
+    }
+}

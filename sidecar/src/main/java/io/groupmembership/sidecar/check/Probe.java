@@ -1,0 +1,99 @@
+package io.groupmembership.sidecar.check;
+
+import io.groupmembership.protocol.Durations;
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.sidecar.check.CheckOptions.Target;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.cluster.NodeTransport;
+import io.groupmembership.sidecar.command.CommandProcesses;
+import io.groupmembership.sidecar.member.ErrorLines;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+
+/** One look at the application, within a time limit. */
+@FunctionalInterface
+public interface Probe {
+    /** @throws IOException if the application fails, with the reason */
+    void run(Duration limit) throws IOException, InterruptedException;
+
+    /** @param environment for a command, in addition to that of the agent */
+    static Probe of(Target target, Map<String, String> environment, ErrorLines errors) throws TlsException {
+        return switch (target) {
+            case Target.Tcp tcp -> tcp(tcp.place());
+            case Target.Command command -> limit -> command(command.script(), environment, limit);
+            case Target.Http http -> {
+                NodeTransport transport = http.tls()
+                        ? NodeTransport.toApplication(http.ca(), e -> errors.sayAtTimes(ErrorLines.describe(e)))
+                        : NodeTransport.PLAIN;
+                // a redirect does not show that the application behind it works
+                yield http(http, transport, status -> status < 300);
+            }
+        };
+    }
+
+    static Probe tcp(HostPort place) {
+        return limit -> {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(place.host(), place.port()), (int) limit.toMillis());
+            }
+        };
+    }
+
+    static Probe http(Target.Http target, NodeTransport transport, IntPredicate passes) {
+        HostPort place = target.place();
+        HostPort named = new HostPort(target.hostName().orElse(place.host()), place.port());
+        NodeRequest get = NodeRequest.get(target.path()).with("User-Agent", "gm-join");
+        NodeRequest request =
+                target.hostName().map(name -> get.with("Host", name)).orElse(get);
+        return limit -> {
+            try (HttpCall call = HttpCall.through(place.host(), named, transport)) {
+                call.send(request, limit, limit);
+                if (!passes.test(call.status())) {
+                    throw new IOException("HTTP status " + call.status());
+                }
+                readSome(call);
+            }
+        };
+    }
+
+    /** Servers log an error if the client closes the connection early. */
+    private static void readSome(HttpCall call) {
+        try {
+            byte[] _ = call.bodyOfAtMost(16 * 1024);
+        } catch (IOException e) {
+            // only the status counts
+        }
+    }
+
+    private static void command(String script, Map<String, String> environment, Duration limit)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script)
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().putAll(environment);
+        CommandProcesses processes = CommandProcesses.start(builder, CommandProcesses.newMark());
+        Process shell = processes.first();
+        try {
+            if (!shell.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException("the check's command has not ended within " + Durations.text(limit.toMillis()));
+            }
+        } finally {
+            if (shell.isAlive()) {
+                processes.kill();
+            }
+        }
+        if (shell.exitValue() != 0) {
+            throw new IOException("the check's command exited with " + shell.exitValue()
+                    + (shell.exitValue() == 127 ? ": not found. A URL begins with http://, https:// or tcp://" : ""));
+        }
+    }
+}

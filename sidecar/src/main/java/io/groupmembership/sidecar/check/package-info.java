@@ -1,0 +1,5 @@
+/** Checks whether the application works. */
+@NullMarked
+package io.groupmembership.sidecar.check;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,229 @@
+package io.groupmembership.sidecar.command;
+
+import io.groupmembership.sidecar.member.ExitCode;
+import io.groupmembership.sidecar.member.Readers;
+import io.groupmembership.sidecar.member.Self;
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.StopRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the command only while the member leads, on a thread of its own.
+ *
+ * <ol>
+ *   <li>Stand by until the member leads. A signal ends the agent. A job for cron is skipped if another member leads.
+ *   <li>Run the command as a reader with a promise ({@link LeaderRun}). Signals go to the command.
+ *   <li>When no process is left, give the promise back, so that the next member can lead at once.
+ *   <li>If the command was stopped, stand by again. If it has ended by itself, or was asked to end, so does the agent.
+ * </ol>
+ */
+public final class WhileLeader implements Supervision {
+    /** No request to the local API can name this reader. */
+    private static final String READER = "the command";
+
+    private static final Duration LEAD_LIMIT = Duration.ofSeconds(30);
+    private static final Duration END_LIMIT = Duration.ofSeconds(5);
+    private static final Duration IDLE = Duration.ofHours(1);
+
+    /**
+     * @param stopTime between SIGTERM and SIGKILL, unless the group's policy leaves less
+     * @param isStopTimeGiven whether the user has chosen it
+     * @param orSkip whether to run once, and only if the member leads at once
+     * @param hold how long to keep the lead at least, from the command's start
+     */
+    public record Options(Duration stopTime, boolean isStopTimeGiven, boolean orSkip, Duration hold) {}
+
+    private final Launch launch;
+    private final Options options;
+    private final StatusBoard board;
+    private final Thread thread;
+    private final long begunNanos = System.nanoTime();
+
+    /** Guarded by this object, like the next one, so that a signal either reaches a run or prevents it. */
+    private @Nullable LeaderRun run;
+
+    private OptionalInt endRequest = OptionalInt.empty();
+    private volatile boolean membershipEnded;
+    private volatile boolean processesLeft;
+
+    /** @param ended gets the agent's exit code, on a separate thread */
+    public WhileLeader(Launch launch, Options options, StatusBoard board, StopRequest stop, IntConsumer ended) {
+        this.launch = launch;
+        this.options = options;
+        this.board = board;
+        stop.knowsApplication(() -> !processesLeft);
+        thread = Thread.ofPlatform()
+                .name("supervisor")
+                .daemon()
+                .stackSize(512 * 1024)
+                .start(() -> ended.accept(exitCode()));
+    }
+
+    private int exitCode() {
+        try {
+            OptionalInt exitCode = OptionalInt.empty();
+            while (exitCode.isEmpty()) {
+                // started while the member stands by, which shortens the handover
+                Keeper keeper = new Keeper(options.stopTime());
+                try {
+                    exitCode = standByAndRun(keeper);
+                } finally {
+                    if (!processesLeft) {
+                        keeper.release();
+                    }
+                }
+            }
+            return exitCode.getAsInt();
+        } catch (IOException e) {
+            return launch.failed(e);
+        } catch (InterruptedException | RuntimeException e) {
+            // the keeper ends the command when the agent exits
+            launch.errors().say("the agent failed: " + e);
+            return ExitCode.REFUSED;
+        }
+    }
+
+    /** Returns empty if the member stands by again. */
+    private OptionalInt standByAndRun(Keeper keeper) throws IOException, InterruptedException {
+        while (true) {
+            long version = board.version();
+            // first, so that a job is skipped if another member has led just before
+            boolean mayStart =
+                    LeaderRun.mayStart(board.now(), board.application().stopTime());
+            OptionalInt end = endOfStandby();
+            if (end.isPresent()) {
+                return end;
+            }
+            if (mayStart) {
+                return keeper.isKeeping() ? runOnce(keeper) : OptionalInt.empty();
+            }
+            board.awaitNews(version, options.orSkip() ? nanosLeftOf(LEAD_LIMIT, begunNanos) : IDLE.toNanos());
+        }
+    }
+
+    private OptionalInt endOfStandby() {
+        OptionalInt requested = endRequest();
+        if (requested.isPresent()) {
+            return requested;
+        }
+        Optional<String> refusal = board.application().refusal();
+        if (refusal.isPresent()) {
+            launch.errors().say(refusal.get());
+            return OptionalInt.of(ExitCode.USAGE);
+        }
+        if (options.orSkip() && board.application().wasPassedOver()) {
+            launch.errors().say("skipping the command, because another member leads");
+            return OptionalInt.of(ExitCode.SKIPPED);
+        }
+        if (options.orSkip() && nanosLeftOf(LEAD_LIMIT, begunNanos) <= 0) {
+            launch.errors()
+                    .say("the command has not run: the nodes have not confirmed " + launch.memberName() + " within "
+                            + LEAD_LIMIT.toSeconds() + " s");
+            return OptionalInt.of(ExitCode.REFUSED);
+        }
+        return OptionalInt.empty();
+    }
+
+    private OptionalInt runOnce(Keeper keeper) throws IOException, InterruptedException {
+        long startedNanos = System.nanoTime();
+        Optional<LeaderRun> started = start(keeper);
+        if (started.isEmpty()) {
+            board.readers().close(READER);
+            return OptionalInt.empty();
+        }
+        LeaderRun.Outcome outcome = started.get().supervise(() -> membershipEnded);
+        synchronized (this) {
+            run = null;
+        }
+        return switch (outcome) {
+            case LeaderRun.Outcome.Survived survived -> {
+                launch.errors()
+                        .say("can't kill the processes " + survived.pids() + " of the command: they hang, or belong to"
+                                + " another user. The next member leads when the lease has expired");
+                yield OptionalInt.of(ExitCode.REFUSED);
+            }
+            case LeaderRun.Outcome.Ended ended -> {
+                processesLeft = false;
+                board.readers().applicationEnded(READER);
+                yield after(ended, startedNanos);
+            }
+        };
+    }
+
+    private synchronized Optional<LeaderRun> start(Keeper keeper) throws IOException {
+        Readers.Reader reader = board.readers().open(READER, OptionalLong.empty());
+        Self lead = reader.answer().orElseThrow().self();
+        if (endRequest.isPresent()
+                || !LeaderRun.mayStart(lead, board.application().stopTime())) {
+            return Optional.empty();
+        }
+        try {
+            run = new LeaderRun(launch, board, reader, keeper, lead);
+        } catch (IOException e) {
+            board.readers().close(READER);
+            throw e;
+        }
+        processesLeft = true;
+        return Optional.of(run);
+    }
+
+    private OptionalInt after(LeaderRun.Outcome.Ended ended, long startedNanos) throws InterruptedException {
+        if (ended.byItself() || endRequest().isPresent()) {
+            hold(startedNanos);
+            return OptionalInt.of(ended.exitCode());
+        }
+        if (options.orSkip()) {
+            launch.errors().say("the command was stopped before it had finished");
+            return OptionalInt.of(ExitCode.TAKEN_AWAY);
+        }
+        return OptionalInt.empty();
+    }
+
+    /** Stays the leader, so that a machine whose clock is late skips the job. */
+    private void hold(long startedNanos) throws InterruptedException {
+        long version = board.version();
+        while (nanosLeftOf(options.hold(), startedNanos) > 0 && endRequest().isEmpty()) {
+            board.awaitNews(version, nanosLeftOf(options.hold(), startedNanos));
+            version = board.version();
+        }
+    }
+
+    private static long nanosLeftOf(Duration time, long sinceNanos) {
+        return time.toNanos() - (System.nanoTime() - sinceNanos);
+    }
+
+    private synchronized OptionalInt endRequest() {
+        return endRequest;
+    }
+
+    @Override
+    public OptionalInt signalled(Signals signal) {
+        synchronized (this) {
+            // many programs reload their settings at SIGHUP, and go on
+            if (run == null || signal != Signals.HUP) {
+                endRequest = OptionalInt.of(signal.exitCode());
+            }
+            if (run != null) {
+                run.pass(signal);
+            }
+        }
+        board.wake();
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public void membershipEnded() throws InterruptedException {
+        membershipEnded = true;
+        synchronized (this) {
+            endRequest = OptionalInt.of(ExitCode.TAKEN_AWAY);
+        }
+        board.wake();
+        boolean _ = thread.join(options.stopTime().plus(END_LIMIT));
+    }
+}

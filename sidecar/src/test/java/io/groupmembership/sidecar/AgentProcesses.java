@@ -1,0 +1,150 @@
+package io.groupmembership.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** For tests of the agent as a process of its own, beside a scripted node. */
+abstract class AgentProcesses {
+    private static final String ERROR = "gm join: ";
+
+    @TempDir
+    Path directory;
+
+    private final List<Process> processes = new ArrayList<>();
+    private final List<FakeMonitor> monitors = new ArrayList<>();
+    FakeNode node;
+
+    @BeforeEach
+    void open() throws IOException {
+        node = new FakeNode();
+    }
+
+    @AfterEach
+    void close() {
+        for (Process process : processes) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+        monitors.forEach(FakeMonitor::close);
+        node.close();
+    }
+
+    Process agent(String... arguments) throws IOException {
+        List<String> line = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx32m",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.groupmembership.sidecar.Main",
+                "--group",
+                "payments",
+                "--id",
+                "a",
+                "--server",
+                node.url()));
+        line.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(line)
+                .redirectOutput(out().toFile())
+                .redirectError(directory.resolve("err").toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    Path out() {
+        return directory.resolve("out");
+    }
+
+    String outText() throws IOException {
+        return Files.readString(out());
+    }
+
+    String errText() throws IOException {
+        return Files.readString(directory.resolve("err"));
+    }
+
+    /** What the agent says of its state. */
+    String said() throws IOException {
+        return lines(line -> !line.startsWith(ERROR));
+    }
+
+    String errors() throws IOException {
+        return lines(line -> line.startsWith(ERROR));
+    }
+
+    private String lines(Predicate<String> wanted) throws IOException {
+        return errText().lines().filter(wanted).map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    void awaitOut(String text) {
+        await().atMost(Duration.ofSeconds(20)).until(() -> outText().contains(text));
+    }
+
+    void awaitSaid(String text) {
+        await().atMost(Duration.ofSeconds(20)).until(() -> said().contains(text));
+    }
+
+    static int exitCode(Process process) throws InterruptedException {
+        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        return process.exitValue();
+    }
+
+    static void signal(Process process, String name) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                .start()
+                .waitFor();
+    }
+
+    /** From now on the member of the last join is confirmed, with a lease of this process's choice. */
+    FakeMonitor confirmed(long incarnation, int intervalMillis, int leaseMillis) throws IOException {
+        HostPort place = node.heartbeatAddress();
+        FakeMonitor started = new FakeMonitor(new InetSocketAddress(place.host(), place.port()))
+                .watch(incarnation, intervalMillis, leaseMillis);
+        monitors.add(started);
+        return started;
+    }
+
+    /** An agent that has been admitted, and confirmed with a lease that no test outlives. */
+    Process member(String... arguments) throws IOException {
+        node.onJoinAdmit(17, 3);
+        Process agent = agent(arguments);
+        awaitSaid("admitted payments/a incarnation 17");
+        confirmed(17, 50, 60_000);
+        return agent;
+    }
+
+    static String self(int port) throws IOException {
+        try (HttpCall self = new HttpCall(new HostPort("127.0.0.1", port))) {
+            self.send(NodeRequest.get("/v1/self"), Duration.ofSeconds(5), Duration.ofSeconds(5));
+            return new String(self.bodyOfAtMost(1_000), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** A process counts until whoever adopted it has looked after it. */
+    static void awaitEnd(List<ProcessHandle> processes) {
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(processes).noneMatch(ProcessHandle::isAlive));
+    }
+}
