@@ -1,6 +1,7 @@
 package io.groupmembership.cli.groups;
 
 import io.groupmembership.protocol.api.Member;
+import io.groupmembership.protocol.api.View;
 
 /** What is unusual about a member, in a word or two. */
 final class MemberRemark {
@@ -15,6 +16,13 @@ final class MemberRemark {
             return "not ready";
         }
         return "";
+    }
+
+    /** In a whole view: a member that is not ready and does not lead, but is in line for the lead, stands by. */
+    static String of(Member member, View view) {
+        Long order = member.leadOrder();
+        boolean isInLine = order != null && order > 0 && !member.memberId().equals(view.leader());
+        return isInLine && !member.serves() ? "standby" : of(member);
     }
 
     static String after(String separator, Member member) {

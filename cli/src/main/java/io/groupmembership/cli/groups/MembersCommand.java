@@ -80,7 +80,7 @@ public final class MembersCommand implements Callable<Integer> {
             List<Object> row = new ArrayList<>(
                     List.of(member.memberId(), member.address(), member.incarnation(), member.monitor()));
             if (someDiffer) {
-                row.add(MemberRemark.of(member));
+                row.add(MemberRemark.of(member, view));
             }
             if (output.isWide()) {
                 row.addAll(List.of(member.fenced() ? "yes" : "no", metadata(member.metadata())));

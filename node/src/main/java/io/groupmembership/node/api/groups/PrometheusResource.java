@@ -3,10 +3,12 @@ package io.groupmembership.node.api.groups;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.PodRun;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -94,10 +96,21 @@ public class PrometheusResource {
                         .thenCompose(members -> bodies.unshared(members.size(), json -> {
                             json.writeStartArray();
                             for (Member member : members) {
-                                write(json, group, member);
+                                if (!failsItsCheck(member)) {
+                                    write(json, group, member);
+                                }
                             }
                             json.writeEndArray();
                         })));
+    }
+
+    /** A pod that is only not ready stays a target, as in Prometheus's own discovery of pods. */
+    private static boolean failsItsCheck(Member member) {
+        MemberSpec spec = member.spec();
+        return member.orUsual().unready()
+                && (spec.standsBy()
+                        || (spec.leadsWhenReady()
+                                && PodRun.ofMember(spec.metadata()).isEmpty()));
     }
 
     private static void write(JsonGenerator json, GroupKey group, Member member) throws IOException {

@@ -54,8 +54,27 @@ final class JoinValidation {
         }
         Map<String, String> metadata = MetadataRules.check("metadata", request.metadata());
         return new Joiner(
-                MemberSpec.of(memberId, address, mode, heartbeatAddress, instance, metadata),
+                withReadiness(MemberSpec.of(memberId, address, mode, heartbeatAddress, instance, metadata), request),
                 replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces));
+    }
+
+    private static MemberSpec withReadiness(MemberSpec spec, JoinRequest request) {
+        if (Boolean.TRUE.equals(request.standby())) {
+            if (spec.mode() != HeartbeatMode.UDP) {
+                throw Problems.invalidField("standby", "requires the heartbeat mode udp");
+            }
+            if (Boolean.TRUE.equals(request.ready())) {
+                throw Problems.invalidField("ready", "can't be true for a standby, which joins as not ready");
+            }
+            return spec.standingBy();
+        }
+        if (!Boolean.FALSE.equals(request.ready())) {
+            return spec;
+        }
+        if (isKept(request)) {
+            throw Problems.invalidField("ready", "can't be false with keep: change the member after it has joined");
+        }
+        return spec.leadingWhenReady();
     }
 
     static boolean isKept(JoinRequest request) {

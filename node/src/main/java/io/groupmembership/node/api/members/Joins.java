@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a member without an agent joins again with other metadata, only replace the metadata: it keeps its
  *       incarnation and the lead. If the cluster's format level is too low for that, go on, and it replaces itself.
  *   <li>Commit the join; {@code MemberRules} decides it. If the format level is too low for pods that lead only while
- *       they are ready, let them lead at once: that is better than no member.
+ *       they are ready, let them lead at once: that is better than no member. A joiner that says itself that it
+ *       is not ready is refused instead.
  *   <li>If a member asks to be kept, one command does steps 5 and 6, and keeps it. If the format level is too low for
  *       that, take those steps, and then record the member ({@link KeptMembers}).
  * </ol>
@@ -163,9 +164,12 @@ class Joins {
     // ---- step 6
 
     private CompletableFuture<Result.Joins> commit(Asked asked, Optional<IdempotencyKey> key, List<Joiner> bound) {
-        return propose(asked, key, new Command.Join(asked.group(), bound))
-                .exceptionallyCompose(Writes.ifLevelIsTooLow(
-                        () -> propose(asked, key, new Command.Join(asked.group(), leadingAtOnce(bound)))));
+        CompletableFuture<Result.Joins> joins = propose(asked, key, new Command.Join(asked.group(), bound));
+        if (asked.joiners().stream().anyMatch(joiner -> joinsAsNotReady(joiner.spec()))) {
+            return joins;
+        }
+        return joins.exceptionallyCompose(Writes.ifLevelIsTooLow(
+                () -> propose(asked, key, new Command.Join(asked.group(), leadingAtOnce(bound)))));
     }
 
     /** If the key has the refusal of step 5, because the member had just left, the join needs a key of its own. */
@@ -175,6 +179,10 @@ class Joins {
                         ? writes.propose(new Request(further(key, 1), join))
                         : CompletableFuture.completedFuture(result))
                 .thenApply(result -> joins(asked, result));
+    }
+
+    private static boolean joinsAsNotReady(MemberSpec spec) {
+        return spec.leadsWhenReady() || spec.standsBy();
     }
 
     private static List<Joiner> leadingAtOnce(List<Joiner> joiners) {
@@ -191,6 +199,10 @@ class Joins {
                 .add(joiner.spec().instance().map(Object::toString).orElse(null))
                 .add(joiner.replaces().orElse(0))
                 .add(joiner.spec().metadata());
+        // the digest of any other join stays the same as on older nodes
+        if (joinsAsNotReady(joiner.spec())) {
+            digest.add(joiner.spec().standsBy() ? "standby" : "not ready");
+        }
     }
 
     // ---- step 7

@@ -111,8 +111,7 @@ class PodRuns {
         MemberSpec spec = joiner.spec();
         Map<String, String> metadata = new TreeMap<>(spec.metadata());
         metadata.put(PodRun.METADATA, run);
-        MemberSpec bound = MemberSpec.of(
-                spec.memberId(), spec.address(), spec.mode(), spec.heartbeatAddress(), spec.instance(), metadata);
+        MemberSpec bound = spec.withMetadata(metadata);
         return new Joiner(leadsWhenReady ? bound.leadingWhenReady() : bound, joiner.replaces());
     }
 

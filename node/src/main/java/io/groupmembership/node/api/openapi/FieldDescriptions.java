@@ -35,7 +35,11 @@ final class FieldDescriptions {
                             "at most 64 entries, 4 KiB of keys and values in UTF-8; keys are printable ASCII",
                             "keep",
                             "only without an agent: whether the member rejoins when it answers again after a removal,"
-                                    + " until it leaves")),
+                                    + " until it leaves",
+                            "ready",
+                            "false: it joins as not ready, and can't lead until it is reported ready",
+                            "standby",
+                            "only with `udp`: it joins as not ready, but may lead all the same")),
             Map.entry(
                     "JoinResponse",
                     Map.of(
@@ -53,7 +57,7 @@ final class FieldDescriptions {
                             "drained",
                             "whether to send it no more work; absent in most members, like `ready` and `leadOrder`",
                             "ready",
-                            "false: its application is not ready to lead",
+                            "false: its application is not ready for work. Only a standby can lead then",
                             "leadOrder",
                             "the member with the smallest value leads; the incarnation if absent; 0: it can't lead",
                             "monitor",

@@ -87,6 +87,9 @@ class LibrariesIT {
         group.join(node, "two", "127.0.0.1:9002", "tcp");
         assertThat(node.post(group.member("two"), Map.of("drained", true)).status())
                 .isEqualTo(200);
+        group.join(node, "three", "127.0.0.1:9003", "tcp");
+        assertThat(node.post(group.member("three"), Map.of("ready", false)).status())
+                .isEqualTo(200);
         String servers = String.join(",", nodes().stream().map(URI::toString).toList());
 
         Stork.initialize();

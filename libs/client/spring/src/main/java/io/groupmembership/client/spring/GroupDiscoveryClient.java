@@ -17,7 +17,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Finds the members of groups, except drained ones. Watches each group from the first request for it. */
+/** Finds the members of groups that are ready and not drained. Watches each group from the first request for it. */
 public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseable {
     private static final Log LOG = LogFactory.getLog(GroupDiscoveryClient.class);
     private static final Duration FIRST_VIEW = Duration.ofSeconds(2);
@@ -48,7 +48,7 @@ public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseabl
         GroupWatch watch = watches.computeIfAbsent(group, name -> GroupWatch.ofNodes(servers, namespace, name));
         try {
             return watch.awaitView(FIRST_VIEW).members().stream()
-                    .filter(member -> !member.isDrained())
+                    .filter(Member::serves)
                     .map(member -> instance(group, member))
                     .toList();
         } catch (TimeoutException e) {

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Finds the members of a group, except drained ones. Each incarnation of a member keeps the same instance object. */
+/** Finds the members of a group that are ready and not drained. Each incarnation of a member keeps the same instance object. */
 final class GroupServiceDiscovery implements ServiceDiscovery {
     private static final Duration FIRST_VIEW = Duration.ofSeconds(5);
     private static final Executor WAITING = task -> Thread.ofVirtual().start(task);
@@ -53,7 +53,7 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
     private synchronized List<ServiceInstance> instances(View view) {
         Map<Long, ServiceInstance> before = instances;
         instances = view.members().stream()
-                .filter(member -> !member.isDrained())
+                .filter(Member::serves)
                 .collect(Collectors.toMap(
                         Member::incarnation, member -> before.getOrDefault(member.incarnation(), instance(member))));
         return List.copyOf(instances.values());
