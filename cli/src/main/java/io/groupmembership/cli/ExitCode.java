@@ -18,6 +18,9 @@ public final class ExitCode {
     /** No node answers, there is no majority, or the nodes are overloaded. */
     public static final int UNAVAILABLE = 5;
 
+    /** The token of --if-leader does not lead its group. Unlike a conflict, trying again does not help. */
+    public static final int NOT_LEADER = 6;
+
     private ExitCode() {}
 
     /**

@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExit status:%n",
         footer = {
             "  0 done   1 refused or failed   2 wrong usage   3 not found   4 conflict",
-            "  5 no node reachable, no majority, or overloaded"
+            "  5 no node reachable, no majority, or overloaded",
+            "  6 the token of --if-leader does not lead its group"
         })
 public final class GmCommand implements Callable<Integer> {
     @Spec

@@ -33,6 +33,7 @@ final class HelpExamples {
             Map.entry("kv put", "greeting hello"),
             Map.entry("kv get", "greeting"),
             Map.entry("kv list", "config/"),
+            Map.entry("kv watch", "--prefix config/"),
             Map.entry("kv delete", "greeting"),
             Map.entry("kv cas", "greeting --version 17 goodbye"),
             Map.entry("certs init", "--nodes 3 --host 10.0.0.1"),

@@ -58,6 +58,13 @@ public final class ApiPath {
         return keys(namespace) + "/" + Request.encoded(key);
     }
 
+    /** Where a key is written only if the token leads the group. */
+    public static String keyIfLeader(String namespace, String group, String token, String key) {
+        check("token", token, Names.tokenProblem(token));
+        check("key", key, Names.keyProblem(key));
+        return group(namespace, group) + "/if-leader/" + token + "/kv/" + Request.encoded(key);
+    }
+
     private static void check(String what, String name, Optional<String> problem) {
         problem.ifPresent(phrase -> {
             throw new CliFailure(ExitCode.USAGE, what + " '" + printable(name) + "' " + phrase);

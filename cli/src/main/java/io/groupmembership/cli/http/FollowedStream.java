@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -53,6 +54,16 @@ public final class FollowedStream {
 
     /** Passes on events until the reader returns false; throws {@link CliFailure} if no server serves the stream. */
     public void follow(Request request, Predicate<SseEvent> reader) throws InterruptedException {
+        follow(request, _ -> Optional.empty(), reader);
+    }
+
+    /**
+     * For a stream that older nodes don't serve. They are skipped.
+     *
+     * @param olderNode gets each answer that is not a stream, and returns a failure if it comes from such a node
+     */
+    public void follow(Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
+            throws InterruptedException {
         long servedNanos = System.nanoTime();
         boolean everServed = false;
         CliFailure unreachable = Refusal.noServer(servers);
@@ -60,7 +71,7 @@ public final class FollowedStream {
         for (int turn = 0; !stopped; turn++) {
             URI server = servers.get(turn % servers.size());
             try {
-                if (read(server, request, reader)) {
+                if (read(server, request, olderNode, reader)) {
                     everServed = true;
                     servedNanos = System.nanoTime();
                     failure = unreachable;
@@ -68,8 +79,8 @@ public final class FollowedStream {
                         remarks.accept("lost the connection to " + server + ", trying the next server");
                     }
                 }
-            } catch (TemporaryAnswer e) {
-                failure = Refusal.of(e.answer);
+            } catch (NotServed e) {
+                failure = e.failure;
             } catch (IOException e) {
                 // not reached: try the next one
                 Optional<String> problem = connector.problem(server, e);
@@ -92,7 +103,9 @@ public final class FollowedStream {
     }
 
     /** Returns true when the stream has ended; throws if the server did not serve it. */
-    private boolean read(URI server, Request request, Predicate<SseEvent> reader) throws IOException {
+    private boolean read(
+            URI server, Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
+            throws IOException {
         Request resumed = request.header("Accept", "text/event-stream");
         if (!lastEventId.isEmpty()) {
             resumed = resumed.header("Last-Event-ID", lastEventId);
@@ -100,14 +113,17 @@ public final class FollowedStream {
         HttpURLConnection connection = ApiClient.open(connector, server, resumed, CONNECT_LIMIT, SILENCE_LIMIT);
         try {
             int status = connection.getResponseCode();
-            if (status != 200) {
+            if (status != 200 || !String.valueOf(connection.getContentType()).startsWith("text/event-stream")) {
                 InputStream error = connection.getErrorStream();
                 byte[] body = error == null ? new byte[0] : error.readAllBytes();
                 Answer answer = new Answer(server, status, connection.getHeaderFields(), body);
-                if (answer.isTemporary()) {
-                    throw new TemporaryAnswer(answer);
+                Optional<CliFailure> tooOld = olderNode.apply(answer);
+                if (tooOld.isPresent() || answer.isTemporary()) {
+                    throw new NotServed(tooOld.orElseGet(() -> Refusal.of(answer)));
                 }
-                throw Refusal.of(answer);
+                if (status != 200) {
+                    throw Refusal.of(answer);
+                }
             }
             pump(connection.getInputStream(), reader);
             return true;
@@ -138,13 +154,14 @@ public final class FollowedStream {
         }
     }
 
-    private static final class TemporaryAnswer extends IOException {
+    /** This server does not serve the stream now, but another may. */
+    private static final class NotServed extends IOException {
         private static final long serialVersionUID = 1L;
-        private final transient Answer answer;
+        private final CliFailure failure;
 
-        TemporaryAnswer(Answer answer) {
-            super("answered " + answer.status());
-            this.answer = answer;
+        NotServed(CliFailure failure) {
+            super(failure.line());
+            this.failure = failure;
         }
     }
 

@@ -81,6 +81,19 @@ public final class Refusal {
         return new CliFailure(ExitCode.ERROR, problem.replace('\n', ' '));
     }
 
+    /** @param outcome is appended to the message */
+    public static CliFailure olderNode(URI server, String feature, String outcome) {
+        return new CliFailure(
+                ExitCode.ERROR,
+                server + " runs a release that is too old for " + feature + ": upgrade the nodes" + outcome);
+    }
+
+    /** Whether the response is a problem of this type. */
+    public static boolean hasCode(Answer answer, String code) {
+        return answer.status() >= 400
+                && problem(answer).map(Problem::type).equals(Optional.of(Problem.TYPE_PREFIX + code));
+    }
+
     /** The problem in the response, if there is one. */
     public static Optional<Problem> problem(Answer answer) {
         boolean json = answer.header("Content-Type")

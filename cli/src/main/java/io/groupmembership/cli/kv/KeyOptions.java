@@ -42,13 +42,28 @@ public final class KeyOptions {
         return ApiPath.key(namespace.namespace(), key);
     }
 
+    /** A request for the keys with a prefix, which may be empty. */
+    Request list(String prefix) {
+        Request all = Request.get(ApiPath.keys(namespace()));
+        return prefix.isEmpty() ? all : all.query("prefix", prefix);
+    }
+
+    ServerOptions.Target target(Invocation invocation) {
+        return servers.target(invocation);
+    }
+
     Answer send(Invocation invocation, Request request) {
-        return Refusal.orAnswer(servers.client(invocation).send(request));
+        return Refusal.orAnswer(answer(invocation, request));
+    }
+
+    /** The response, even if it is a refusal. */
+    Answer answer(Invocation invocation, Request request) {
+        return servers.client(invocation).send(request);
     }
 
     /** A request that writes raw bytes. */
-    Request put(String key, byte[] value) {
-        return Request.write("PUT", path(key), value).header("Content-Type", "application/octet-stream");
+    static Request put(String path, byte[] value) {
+        return Request.write("PUT", path, value).header("Content-Type", "application/octet-stream");
     }
 
     /** The argument as UTF-8, or standard input if the argument is a dash. */

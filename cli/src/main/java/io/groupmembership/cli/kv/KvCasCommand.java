@@ -28,6 +28,9 @@ public final class KvCasCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption repeat = new IdempotencyOption();
 
+    @Mixin
+    private final IfLeaderOption ifLeader = new IfLeaderOption();
+
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
 
@@ -47,8 +50,8 @@ public final class KvCasCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Request put = repeat.apply(options.put(key, KeyOptions.value(invocation, value)));
-        options.showWritten(invocation, key, options.send(invocation, guarded(put)));
+        Request put = KeyOptions.put(ifLeader.path(options.namespace(), key), KeyOptions.value(invocation, value));
+        options.showWritten(invocation, key, ifLeader.send(invocation, options, repeat.apply(guarded(put))));
         return ExitCode.OK;
     }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The commands of the key-value store. */
 @Command(
         name = "kv",
-        description = "Put, get, list, delete and compare-and-set values.",
+        description = "Put, get, list, watch, delete and compare-and-set values.",
         synopsisSubcommandLabel = "COMMAND")
 public final class KvCommand implements Runnable {
     @Spec
@@ -24,12 +24,13 @@ public final class KvCommand implements Runnable {
                 .addSubcommand(new KvPutCommand(invocation))
                 .addSubcommand(new KvGetCommand(invocation))
                 .addSubcommand(new KvListCommand(invocation))
+                .addSubcommand(new KvWatchCommand(invocation))
                 .addSubcommand(new KvDeleteCommand(invocation))
                 .addSubcommand(new KvCasCommand(invocation));
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing one of: put, get, list, delete, cas");
+        throw new ParameterException(spec.commandLine(), "Missing one of: put, get, list, watch, delete, cas");
     }
 }

@@ -23,6 +23,9 @@ public final class KvDeleteCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption repeat = new IdempotencyOption();
 
+    @Mixin
+    private final IfLeaderOption ifLeader = new IfLeaderOption();
+
     @Parameters(paramLabel = "KEY")
     private String key = "";
 
@@ -37,9 +40,10 @@ public final class KvDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Request delete = repeat.apply(Request.write("DELETE", options.path(key), null));
-        options.send(
+        Request delete = repeat.apply(Request.write("DELETE", ifLeader.path(options.namespace(), key), null));
+        ifLeader.send(
                 invocation,
+                options,
                 version.map(n -> delete.header("If-Match", KeyOptions.tag(n))).orElse(delete));
         invocation
                 .out()

@@ -2,7 +2,8 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.Answer;
+import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
@@ -12,9 +13,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists keys, without their values. */
+/** Lists keys, with their values if asked. */
 @Command(name = "list", description = "List keys.")
 public final class KvListCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -28,14 +30,16 @@ public final class KvListCommand implements Callable<Integer> {
             description = "List only keys with this prefix, such as config/ (default: all keys of the namespace).")
     private String prefix = "";
 
+    @Option(names = "--values", description = "Also print the values. Only -o json has long and binary ones in full.")
+    private boolean values;
+
     public KvListCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() {
-        Request all = Request.get(ApiPath.keys(options.namespace()));
-        Request first = prefix.isEmpty() ? all : all.query("prefix", prefix);
+        Request first = values ? options.list(prefix).query("values", "true") : options.list(prefix);
         Keys answer = ask(first);
         List<Keys.Key> keys = new ArrayList<>(answer.keys());
         while (answer.more() && !answer.keys().isEmpty()) {
@@ -44,6 +48,10 @@ public final class KvListCommand implements Callable<Integer> {
         }
         if (options.isJson()) {
             invocation.out().println(Json.pretty(new Keys(answer.namespace(), keys, false)));
+        } else if (values) {
+            Table table = new Table("KEY", "VERSION", "VALUE");
+            keys.forEach(key -> table.row(key.key(), key.version(), ValueText.of(key)));
+            table.print(invocation.out());
         } else {
             Table table = new Table("KEY", "VERSION", "BYTES");
             keys.forEach(key -> table.row(key.key(), key.version(), key.bytes()));
@@ -53,6 +61,11 @@ public final class KvListCommand implements Callable<Integer> {
     }
 
     private Keys ask(Request request) {
-        return Json.read(options.send(invocation, request).body(), Keys.class);
+        Answer answer = options.send(invocation, request);
+        Keys page = Json.read(answer.body(), Keys.class);
+        if (values && page.keys().stream().anyMatch(key -> key.content().isEmpty())) {
+            throw Refusal.olderNode(answer.server(), "--values", "");
+        }
+        return page;
     }
 }

@@ -3,6 +3,7 @@ package io.groupmembership.cli.kv;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.IdempotencyOption;
+import io.groupmembership.cli.http.Request;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,6 +21,9 @@ public final class KvPutCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption repeat = new IdempotencyOption();
 
+    @Mixin
+    private final IfLeaderOption ifLeader = new IfLeaderOption();
+
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
 
@@ -32,8 +36,8 @@ public final class KvPutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        byte[] bytes = KeyOptions.value(invocation, value);
-        options.showWritten(invocation, key, options.send(invocation, repeat.apply(options.put(key, bytes))));
+        Request put = KeyOptions.put(ifLeader.path(options.namespace(), key), KeyOptions.value(invocation, value));
+        options.showWritten(invocation, key, ifLeader.send(invocation, options, repeat.apply(put)));
         return ExitCode.OK;
     }
 }

@@ -152,6 +152,64 @@ final class KvCommandTest {
     }
 
     @Test
+    void everyWriteCanNameALeader() {
+        try (CannedServer server = CannedServer.json(200, WRITTEN)) {
+            GmRun.of(server.url(), "kv", "put", "a/b", "v", "--if-leader", "jobs:17");
+            GmRun.of(server.url(), "kv", "cas", "a/b", "v", "--version", "6", "--if-leader", "jobs:17");
+            GmRun.of(server.url(), "kv", "delete", "a/b", "--if-leader", "jobs:17");
+
+            assertThat(server.seen())
+                    .extracting(CannedServer.Seen::uri)
+                    .hasSize(3)
+                    .containsOnly("/v1/namespaces/default/groups/jobs/if-leader/17/kv/a/b");
+            assertThat(server.seen()).extracting(CannedServer.Seen::ifMatch).containsExactly("", "\"6\"", "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "jobs", "17", "jobs:", ":17", "jobs:0", "jobs:-1", "jobs:null", "Jobs:17", "a:1/kv/b"})
+    void aWriteWithAnInvalidLeaderIsNotSent(String leader) {
+        try (CannedServer server = CannedServer.json(200, WRITTEN)) {
+            GmRun run = GmRun.of(server.url(), "kv", "put", "a", "v", "--if-leader", leader);
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+            assertThat(server.seen()).isEmpty();
+        }
+    }
+
+    @Test
+    void aFormerLeaderHasAnExitCodeOfItsOwn() {
+        try (CannedServer server = refusing(409, "not-leader")) {
+            GmRun run = GmRun.of(server.url(), "kv", "put", "a", "v", "--if-leader", "jobs:17");
+
+            assertThat(run.exitCode()).isEqualTo(6);
+            assertThat(run.err()).contains("token 17 does not lead the group jobs");
+        }
+    }
+
+    @Test
+    void aNodeThatDoesNotKnowTheConditionIsNotTakenForAMissingKey() {
+        try (CannedServer old = refusing(404, "not-found");
+                CannedServer current = refusing(404, "key-not-found")) {
+            GmRun run = GmRun.of(old.url(), "kv", "delete", "a", "--if-leader", "jobs:17");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
+            assertThat(run.err()).contains("too old for --if-leader");
+            assertThat(GmRun.of(current.url(), "kv", "delete", "a", "--if-leader", "jobs:17")
+                            .exitCode())
+                    .isEqualTo(ExitCode.NOT_FOUND);
+        }
+    }
+
+    private static CannedServer refusing(int status, String code) {
+        return new CannedServer(exchange -> CannedServer.send(
+                exchange,
+                status,
+                "application/problem+json",
+                "{\"type\":\"urn:groupmembership:problem:" + code + "\"}"));
+    }
+
+    @Test
     void aKeyThatIsNotThereIsNotFound() {
         try (CannedServer server = CannedServer.problem(404, "no such key")) {
             assertThat(GmRun.of(server.url(), "kv", "get", "a").exitCode()).isEqualTo(ExitCode.NOT_FOUND);

@@ -1,26 +1,16 @@
 package io.groupmembership.client;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.protocol.api.Groups;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Lists the names of the existing groups. */
 public final class GroupList {
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private GroupList() {}
@@ -33,9 +23,9 @@ public final class GroupList {
                 HttpRequest request = HttpRequest.newBuilder(GroupWatch.below(node, "/v1/groups"))
                         .build();
                 try {
-                    HttpResponse<byte[]> answer = send(http, request);
+                    HttpResponse<byte[]> answer = NodeCalls.send(http, request, LIMIT);
                     if (answer.statusCode() == 200) {
-                        return JSON.readValue(answer.body(), Groups.class).groups().stream()
+                        return NodeCalls.JSON.readValue(answer.body(), Groups.class).groups().stream()
                                 .filter(group -> group.namespace().equals(namespace))
                                 .map(Groups.Group::group)
                                 .toList();
@@ -47,20 +37,5 @@ public final class GroupList {
             }
         }
         throw failure;
-    }
-
-    /** A request's own timeout ends with the headers, so it would wait forever for a body that stops. */
-    private static HttpResponse<byte[]> send(HttpClient http, HttpRequest request)
-            throws IOException, InterruptedException {
-        Future<HttpResponse<byte[]>> answer = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
-        try {
-            return answer.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new HttpTimeoutException(request.uri() + " did not answer within " + LIMIT.toSeconds() + " s");
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-        } finally {
-            answer.cancel(true);
-        }
     }
 }

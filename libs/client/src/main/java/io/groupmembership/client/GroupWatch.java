@@ -103,7 +103,7 @@ public final class GroupWatch implements AutoCloseable {
         return node.resolve(Objects.toString(node.getRawPath(), "").replaceFirst("/+$", "") + path);
     }
 
-    private static HttpClient plain() {
+    static HttpClient plain() {
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_LIMIT)

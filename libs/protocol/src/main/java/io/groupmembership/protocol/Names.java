@@ -37,6 +37,14 @@ public final class Names {
         return Optional.empty();
     }
 
+    /** For a fencing token, as text. */
+    public static Optional<String> tokenProblem(String token) {
+        boolean digits = token.length() <= 18 && token.chars().allMatch(c -> c >= '0' && c <= '9');
+        return digits && !token.isEmpty() && token.charAt(0) != '0'
+                ? Optional.empty()
+                : Optional.of("must be a positive integer of at most 18 digits");
+    }
+
     public static Optional<String> keyProblem(String key) {
         Optional<String> length = lengthProblem(key, Limits.KEY_CHARACTERS);
         if (length.isPresent()) {
@@ -61,6 +69,11 @@ public final class Names {
             }
         }
         return Optional.empty();
+    }
+
+    /** For the beginning of keys. It may be empty, and may end with a character that a key may not end with. */
+    public static Optional<String> prefixProblem(String prefix) {
+        return keyProblem(prefix.length() < Limits.KEY_CHARACTERS ? prefix + "a" : prefix);
     }
 
     private static Optional<String> label(String name, boolean dots) {

@@ -54,12 +54,26 @@ public sealed interface Command {
     /** Sets a group's policy. */
     record PutPolicy(GroupKey group, GroupPolicy policy) implements Command {}
 
+    /** A change of one key. */
+    sealed interface KvWrite extends Command {
+        String key();
+
+        KvCondition condition();
+    }
+
     /** Writes a value if the condition holds. The key begins with its namespace and a slash. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed, and copying 512 KiB is expensive
-    record KvPut(String key, byte[] value, KvCondition condition) implements Command {}
+    record KvPut(String key, byte[] value, KvCondition condition) implements KvWrite {}
 
     /** Deletes a key if the condition holds. */
-    record KvDelete(String key, KvCondition condition) implements Command {}
+    record KvDelete(String key, KvCondition condition) implements KvWrite {}
+
+    /**
+     * Changes a key only if the token leads the group.
+     *
+     * @param token a member's lead order
+     */
+    record IfLeader(GroupKey group, long token, KvWrite write) implements Command {}
 
     /**
      * A node registers, or changes its addresses. A new node is live; one that was declared down becomes live only with

@@ -40,6 +40,7 @@ public enum FormatLevel {
             case Command.Join join when join.joiners().stream().anyMatch(Command.Joiner::keep) -> KEEPING;
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
+            case Command.IfLeader _ -> CONDITIONS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
             // no default, so that a new command can't reach older nodes by mistake

@@ -73,6 +73,8 @@ public sealed interface Result {
         /** The number is how many kept members may rejoin the group. */
         GROUP_AWAITS_MEMBERS,
         /** The member is no longer kept, or not at the address that answered. */
-        NOT_KEPT
+        NOT_KEPT,
+        /** The token does not lead the group, or the group does not exist. */
+        NOT_LEADER
     }
 }

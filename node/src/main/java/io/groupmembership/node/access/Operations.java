@@ -17,6 +17,7 @@ public final class Operations {
     private static final String GROUP = "/v1/namespaces/{namespace}/groups/{group}";
     private static final String KEYS = "/v1/namespaces/{namespace}/kv";
     private static final String KEY = KEYS + "/{key*}";
+    private static final String KEY_IF_LEADER = GROUP + "/if-leader/{token}/kv/{key*}";
 
     /** At the clients' port. */
     public static final Operations OF_CLIENTS = new Operations(List.of(
@@ -50,7 +51,9 @@ public final class Operations {
             Operation.of("GET", KEYS, "list", "keys"),
             Operation.of("GET", KEY, "get", "keys", "key"),
             Operation.of("PUT", KEY, "update", "keys", "key"),
-            Operation.of("DELETE", KEY, "delete", "keys", "key")));
+            Operation.of("DELETE", KEY, "delete", "keys", "key"),
+            Operation.of("PUT", KEY_IF_LEADER, "update", "keys", "key"),
+            Operation.of("DELETE", KEY_IF_LEADER, "delete", "keys", "key")));
 
     /** At the admin port. */
     public static final Operations OF_ADMINISTRATORS = new Operations(List.of(

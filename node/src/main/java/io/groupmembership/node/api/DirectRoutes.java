@@ -2,11 +2,13 @@ package io.groupmembership.node.api;
 
 import io.groupmembership.node.access.Operation;
 import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.api.keys.IfLeaderResource;
 import io.groupmembership.node.api.keys.KeyValueResource;
 import io.groupmembership.node.api.members.MembersResource;
 import io.groupmembership.node.http.AccessGrant;
 import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.ProblemResponses;
+import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -42,6 +44,7 @@ class DirectRoutes {
 
     private static final String MEMBERS = MembersResource.GROUP + "/members";
     private static final String KEY = KeyValueResource.STORE + KeyValueResource.KEY;
+    private static final String KEY_IF_LEADER = IfLeaderResource.STORE + KeyValueResource.KEY;
 
     /** Quarkus labels metrics and traces with this value. Without it, each key would have a series of its own. */
     private static final String TEMPLATE = "UrlPathTemplate";
@@ -56,11 +59,21 @@ class DirectRoutes {
 
     private record Route(String template, Call call) {}
 
-    DirectRoutes(AccessGuard guard, MembersResource members, KeyValueResource values) {
+    DirectRoutes(AccessGuard guard, MembersResource members, KeyValueResource values, IfLeaderResource ifLeader) {
         this.guard = guard;
         add("GET", KEY, (path, http) -> values.get(path.apply("namespace"), path.apply("key"), http));
         add("PUT", KEY, (path, http) -> values.put(path.apply("namespace"), path.apply("key"), http));
         add("DELETE", KEY, (path, http) -> values.delete(path.apply("namespace"), path.apply("key"), http));
+        add(
+                "PUT",
+                KEY_IF_LEADER,
+                (path, http) -> ifLeader.put(
+                        path.apply("namespace"), path.apply("group"), path.apply("token"), path.apply("key"), http));
+        add(
+                "DELETE",
+                KEY_IF_LEADER,
+                (path, http) -> ifLeader.delete(
+                        path.apply("namespace"), path.apply("group"), path.apply("token"), path.apply("key"), http));
         add("POST", MEMBERS, (path, http) -> members.join(path.apply("namespace"), path.apply("group"), http));
         add(
                 "POST",
@@ -84,7 +97,9 @@ class DirectRoutes {
     }
 
     private void serve(RoutingContext http) {
-        Operations.Match match = isPlain(http.request()) ? match(http).orElse(null) : null;
+        Operations.Match match = isPlain(http.request()) && !QueryParameters.has(http, "watch")
+                ? match(http).orElse(null)
+                : null;
         Route route = match == null ? null : routes.get(match.operation());
         if (match == null || route == null) {
             http.next();

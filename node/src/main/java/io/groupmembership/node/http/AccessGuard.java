@@ -9,6 +9,7 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.Operation;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.access.Pods.Pod;
+import io.groupmembership.node.access.SecondRight;
 import io.groupmembership.node.access.SelfRule;
 import io.groupmembership.node.raft.replica.Replica;
 import io.vertx.core.Future;
@@ -93,9 +94,9 @@ public class AccessGuard {
                         http.request(), control.authority().orElseThrow())
                 .thenCompose(who -> switch (who) {
                     case Authentication.Known(Caller caller) ->
-                        decide(caller, grant.match(), grant.wanted())
-                                .thenApply(decision -> !(decision instanceof AccessDecision.Deny deny)
-                                        || told(http, caller, grant.wanted(), deny));
+                        decideAll(http, caller, grant.match(), grant.wanted())
+                                .thenApply(decided -> !(decided.decision instanceof AccessDecision.Deny deny)
+                                        || told(http, caller, decided.right, deny));
                     case Authentication.Refused(String reason) ->
                         CompletableFuture.completedFuture(
                                 told(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));
@@ -177,11 +178,11 @@ public class AccessGuard {
                         .orElse(false)) {
             return done(new Verdict.Go(new AccessGrant(caller, match, wanted, true), ""));
         }
-        return decide(caller, match, wanted).thenApply(decision -> switch (decision) {
+        return decideAll(http, caller, match, wanted).thenApply(decided -> switch (decided.decision) {
             case AccessDecision.Allow(String reason) ->
                 new Verdict.Go(new AccessGrant(caller, match, wanted, false), reason);
-            case AccessDecision.Deny(String reason) -> new Verdict.Stop(forbidden(http, caller, wanted, reason));
-            case AccessDecision.Unknown(String reason) -> unknown(http, caller, wanted, reason);
+            case AccessDecision.Deny(String reason) -> new Verdict.Stop(forbidden(http, caller, decided.right, reason));
+            case AccessDecision.Unknown(String reason) -> unknown(http, caller, decided.right, reason);
         });
     }
 
@@ -189,6 +190,18 @@ public class AccessGuard {
     public ProblemException forbidden(RoutingContext http, Caller caller, Attributes wanted, String reason) {
         audit.denied(http, caller, wanted, "forbidden", reason);
         return Problems.forbidden(caller.described() + " may not " + wanted.described() + ": " + reason);
+    }
+
+    private record Decided(Attributes right, AccessDecision decision) {}
+
+    /** Decides on the operation's right, and then on the {@link SecondRight} if the request needs one. */
+    private CompletableFuture<Decided> decideAll(
+            RoutingContext http, Caller caller, Operations.Match match, Attributes wanted) {
+        Optional<Attributes> second = SecondRight.of(caller, match, wanted, name -> isTrue(http, name));
+        return decide(caller, match, wanted)
+                .thenCompose(first -> first instanceof AccessDecision.Allow && second.isPresent()
+                        ? control.decide(caller, second.get()).thenApply(next -> new Decided(second.get(), next))
+                        : CompletableFuture.completedFuture(new Decided(wanted, first)));
     }
 
     private CompletableFuture<AccessDecision> decide(Caller caller, Operations.Match match, Attributes wanted) {
@@ -217,8 +230,11 @@ public class AccessGuard {
     }
 
     private static Attributes attributes(RoutingContext http, Operations.Match match) {
-        boolean watch = http.queryParams().getAll("watch").contains("true");
-        return match.operation().attributes(match.parameters(), watch);
+        return match.operation().attributes(match.parameters(), isTrue(http, "watch"));
+    }
+
+    private static boolean isTrue(RoutingContext http, String parameter) {
+        return http.queryParams().getAll(parameter).contains("true");
     }
 
     /** Decodes a path like a resource's path parameters: a plus sign stays a plus sign. */

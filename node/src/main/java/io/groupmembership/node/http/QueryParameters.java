@@ -16,4 +16,18 @@ public final class QueryParameters {
         }
         return values.stream().findFirst();
     }
+
+    /** Costs nothing if the request has no query. */
+    public static boolean has(RoutingContext http, String name) {
+        return http.request().query() != null && http.queryParams().contains(name);
+    }
+
+    /** False if the parameter is absent. Throws a problem that names it if it is neither true nor false. */
+    public static boolean isTrue(RoutingContext http, String name) {
+        return switch (single(http, name).orElse("false")) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw Problems.invalidParameter(name, "must be true or false");
+        };
+    }
 }

@@ -37,6 +37,13 @@ public final class ResourceNames {
         return nodeId;
     }
 
+    public static long token(String token) {
+        Names.tokenProblem(token).ifPresent(phrase -> {
+            throw Problems.invalidField("token", phrase);
+        });
+        return Long.parseLong(token);
+    }
+
     /** The store's key: the namespace and the key. */
     public static String storeKey(String namespace, String key) {
         String goodNamespace = namespace(namespace);

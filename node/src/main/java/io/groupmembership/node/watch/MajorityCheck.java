@@ -26,6 +26,7 @@ class MajorityCheck implements StateListener {
 
     private final Replica replica;
     private final FanOut fanOut;
+    private final KeyWatchers keyWatchers;
     private final WatchStats stats;
     private final MajorityContact contact;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
@@ -34,9 +35,10 @@ class MajorityCheck implements StateListener {
     /** The latest barrier. It ends within the request timeout, and the next one waits for that. */
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
-    MajorityCheck(Replica replica, FanOut fanOut, WatchStats stats, NodeSettings settings) {
+    MajorityCheck(Replica replica, FanOut fanOut, KeyWatchers keyWatchers, WatchStats stats, NodeSettings settings) {
         this.replica = replica;
         this.fanOut = fanOut;
+        this.keyWatchers = keyWatchers;
         this.stats = stats;
         this.contact = new MajorityContact(settings.electionTimeout());
     }
@@ -105,6 +107,7 @@ class MajorityCheck implements StateListener {
                         + " consistency=stale",
                 contact.limit().toMillis());
         fanOut.cutOff();
+        keyWatchers.cutOff();
     }
 
     @PreDestroy

@@ -1,5 +1,6 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.node.http.Problems;
 import java.util.Optional;
 
@@ -29,14 +30,13 @@ final class WatchRequest {
         return text.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(text);
     }
 
-    /**
-     * Whether the request is for a stream. Throws a problem that names the parameter if it is neither true nor false.
-     */
-    static boolean isWatch(String watch) {
-        return switch (watch) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw Problems.invalidParameter("watch", "must be true or false");
-        };
+    /** Like {@link #position}, for a stream of keys. A client that was sent an empty id may send that back. */
+    static KeyPosition keyPosition(Optional<String> lastEventId) {
+        String id = lastEventId.orElse("").strip();
+        return id.isEmpty()
+                ? KeyPosition.NONE
+                : KeyPosition.parse(id)
+                        .orElseThrow(() ->
+                                Problems.invalidHeader(LAST_EVENT_ID, "must be the id of an event of this stream"));
     }
 }

@@ -1,9 +1,12 @@
 package io.groupmembership.node.watch;
 
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.KeyPosition;
+import io.groupmembership.membership.state.KeyCursor;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.OpenFiles;
 import io.groupmembership.node.api.groups.MetadataFilter;
+import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.ProblemResponses;
@@ -15,8 +18,9 @@ import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.watch.CatchUps.CatchUpAnswer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -24,8 +28,8 @@ import jakarta.enterprise.event.Observes;
 import java.util.Optional;
 
 /**
- * The two streams: {@code GET /v1/watch}, and {@code GET} of a group with {@code watch=true}. A stream is an endless
- * answer; between events it costs its connection and one small object.
+ * The streams: {@code GET /v1/watch}, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
+ * stream is an endless answer; between events it costs its connection and one small object.
  */
 @ApplicationScoped
 public class WatchRoutes {
@@ -34,6 +38,7 @@ public class WatchRoutes {
 
     private final Replica replica;
     private final FanOut fanOut;
+    private final KeyWatchers keyWatchers;
     private final MajorityCheck majority;
     private final WatchStats stats;
     private final AccessGuard guard;
@@ -42,6 +47,7 @@ public class WatchRoutes {
     WatchRoutes(
             Replica replica,
             FanOut fanOut,
+            KeyWatchers keyWatchers,
             MajorityCheck majority,
             WatchStats stats,
             AccessGuard guard,
@@ -49,6 +55,7 @@ public class WatchRoutes {
         this.guard = guard;
         this.replica = replica;
         this.fanOut = fanOut;
+        this.keyWatchers = keyWatchers;
         this.majority = majority;
         this.stats = stats;
         this.mostWatchers =
@@ -56,21 +63,29 @@ public class WatchRoutes {
     }
 
     void install(@Observes Router router) {
-        router.route(HttpMethod.GET, "/v1/namespaces/:namespace/groups/:group")
-                .order(BEFORE_RESOURCES)
-                .handler(this::watchGroup)
-                .failureHandler(http -> ProblemResponses.send(http, http.failure()));
-        router.route(HttpMethod.GET, "/v1/watch")
-                .order(BEFORE_RESOURCES)
-                .handler(this::watchEverything)
+        serve(router.get("/v1/namespaces/:namespace/groups/:group"), ifWatch(this::watchGroup));
+        serve(router.get("/v1/watch"), this::watchEverything);
+        serve(router.get("/v1/namespaces/:namespace/kv"), ifWatch(this::watchPrefix));
+        serve(router.getWithRegex("/v1/namespaces/(?<namespace>[^/]+)/kv/(?<key>.+)"), ifWatch(this::watchKey));
+    }
+
+    private static void serve(Route route, Handler<RoutingContext> handler) {
+        route.order(BEFORE_RESOURCES)
+                .handler(handler)
                 .failureHandler(http -> ProblemResponses.send(http, http.failure()));
     }
 
+    private static Handler<RoutingContext> ifWatch(Handler<RoutingContext> stream) {
+        return http -> {
+            if (QueryParameters.isTrue(http, "watch")) {
+                stream.handle(http);
+            } else {
+                http.next();
+            }
+        };
+    }
+
     private void watchGroup(RoutingContext http) {
-        if (!QueryParameters.single(http, "watch").map(WatchRequest::isWatch).orElse(false)) {
-            http.next();
-            return;
-        }
         GroupKey group = ResourceNames.group(http.pathParam("namespace"), http.pathParam("group"));
         MetadataFilter filter = MetadataFilter.of(http);
         watch(http, filter.selectsEveryone() ? new Watched.Group(group) : new Watched.Selection(group, filter));
@@ -86,6 +101,59 @@ public class WatchRoutes {
     private void watch(RoutingContext http, Watched watched) {
         long position = WatchRequest.position(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
         boolean stale = Reads.isStale(http);
+        takePlace(http, stale);
+        Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
+        WatcherLoop loop = fanOut.loopOf(context);
+        Watcher watcher = new Watcher(http, watched, stale, loop, position);
+        loop.add(watcher);
+        http.response().closeHandler(closed -> watcher.close()).exceptionHandler(failure -> watcher.close());
+        endWhenWithdrawn(http, watcher::end);
+        if (stale) {
+            watcher.begin();
+        } else {
+            Future.fromCompletionStage(replica.barrier(), context)
+                    .onSuccess(reached -> watcher.begin())
+                    .onFailure(failure -> watcher.caughtUp(new CatchUpAnswer.Failed(failure)));
+        }
+    }
+
+    private void watchPrefix(RoutingContext http) {
+        KeyParameters.refuse(http, "after", "can't be combined with watch");
+        String namespace = ResourceNames.namespace(http.pathParam("namespace"));
+        watchKeys(http, new KeyCursor.Selection(namespace + "/" + KeyParameters.prefix(http), true));
+    }
+
+    private void watchKey(RoutingContext http) {
+        KeyParameters.refuse(http, "prefix", "needs the path of the list: .../kv?watch=true&prefix=PREFIX");
+        String key = ResourceNames.storeKey(http.pathParam("namespace"), http.pathParam("key"));
+        watchKeys(http, new KeyCursor.Selection(key, false));
+    }
+
+    private void watchKeys(RoutingContext http, KeyCursor.Selection selection) {
+        KeyParameters.refuseMistakenConditions(http);
+        KeyPosition position =
+                WatchRequest.keyPosition(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
+        boolean stale = Reads.isStale(http);
+        takePlace(http, stale);
+        Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
+        KeyStream stream = new KeyStream(http, context);
+        keyWatchers.add(stream, new KeyCursor(selection, position), stale);
+        Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
+        http.response().closeHandler(_ -> end.run()).exceptionHandler(_ -> end.run());
+        endWhenWithdrawn(http, end);
+        if (http.response().closed()) {
+            end.run();
+        } else if (stale) {
+            keyWatchers.begin(stream);
+        } else {
+            Future.fromCompletionStage(replica.barrier(), context)
+                    .onSuccess(_ -> keyWatchers.begin(stream))
+                    .onFailure(failure -> keyWatchers.end(stream, failure));
+        }
+    }
+
+    /** Throws a problem if this node can't serve another stream now. */
+    private void takePlace(RoutingContext http, boolean stale) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout
             Watcher.closeConnectionAfterResponse(http);
@@ -96,23 +164,10 @@ public class WatchRoutes {
             throw Problems.unavailable(
                     "this node already serves its limit of " + mostWatchers + " watchers: use another node");
         }
-        Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
-        WatcherLoop loop = fanOut.loopOf(context);
-        Watcher watcher = new Watcher(http, watched, stale, loop, position);
-        loop.add(watcher);
-        http.response().closeHandler(closed -> watcher.close()).exceptionHandler(failure -> watcher.close());
-        endWhenWithdrawn(http, watcher);
-        if (stale) {
-            watcher.begin();
-        } else {
-            Future.fromCompletionStage(replica.barrier(), context)
-                    .onSuccess(reached -> watcher.begin())
-                    .onFailure(failure -> watcher.caughtUp(new CatchUpAnswer.Failed(failure)));
-        }
     }
 
     /** Checks a stream's authorization regularly, and ends the stream if it was withdrawn. */
-    private void endWhenWithdrawn(RoutingContext http, Watcher watcher) {
+    private void endWhenWithdrawn(RoutingContext http, Runnable end) {
         if (guard.isOpen()) {
             return;
         }
@@ -121,7 +176,7 @@ public class WatchRoutes {
                         guard.recheckMillis(),
                         _ -> guard.stillAllowed(http).onSuccess(allowed -> {
                             if (!allowed) {
-                                watcher.end();
+                                end.run();
                             }
                         }));
         http.addEndHandler(_ -> http.vertx().cancelTimer(timer));

@@ -145,13 +145,17 @@ final class Watcher {
     }
 
     private void start() {
-        HttpServerResponse response = http.response();
+        startEvents(http.response());
+    }
+
+    /** Makes the response a stream of events, unless it is one already. */
+    static void startEvents(HttpServerResponse response) {
         if (!response.headWritten()) {
             response.setChunked(true)
                     .putHeader("Content-Type", "text/event-stream")
                     .putHeader("Cache-Control", "no-store")
                     .putHeader("X-Accel-Buffering", "no");
-            send(GREETING);
+            response.write(GREETING);
         }
     }
 

@@ -135,6 +135,35 @@ class AccessGuardApiTest {
     }
 
     @Test
+    void aLeadersWriteAlsoNeedsTheRightToReadTheGroup() {
+        long token = join("writer-token", "led", "a", "k2").jsonPath().getLong("incarnation");
+        String key = GROUPS + "led/if-leader/" + token + "/kv/led";
+
+        with("reader-token").body("v").put(key).then().statusCode(403).body("detail", containsString("update keys"));
+        with("keys-token").body("v").put(key).then().statusCode(403).body("detail", containsString("get groups led"));
+        with("keys-token").delete(key).then().statusCode(403);
+        with("writer-token").body("v").put(key).then().statusCode(201);
+        // through the framework, not by a direct route
+        with("writer-token").accept("application/json, */*").delete(key).then().statusCode(204);
+    }
+
+    @Test
+    void theRightToListKeysRevealsNoValue() {
+        String keys = "/v1/namespaces/shop/kv";
+
+        with("keys-token").get(keys).then().statusCode(200);
+        for (String request : new String[] {"?values=true", "?VALUES=true", "?watch=true", "/a?watch=true"}) {
+            with("keys-token").get(keys + request).then().statusCode(403).body("detail", containsString("get keys"));
+        }
+        with("reader-token")
+                .get(keys + "?watch=true")
+                .then()
+                .statusCode(403)
+                .body("detail", containsString("list keys"));
+        with("writer-token").get(keys + "?values=true").then().statusCode(200);
+    }
+
+    @Test
     void theIdempotencyKeyOfAnotherCallerBringsNothingOfTheirs() {
         join("writer-token", "replayed", "a", "same-key").then().statusCode(201);
         join("writer-token", "replayed", "a", "same-key").then().statusCode(201);

@@ -63,6 +63,26 @@ class FormatLevelApiTest {
         replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.of(2))));
         drain("a").statusCode(200);
         nodes().body("formatLevel", equalTo(2));
+
+        long token = given().contentType("application/json")
+                .body(Map.of("memberId", "b", "address", "10.0.0.1:7000"))
+                .post(MEMBERS)
+                .jsonPath()
+                .getLong("incarnation");
+        putIfLeader(token).statusCode(409).body("type", endsWith(":older-node"));
+        given().get("/v1/namespaces/default/kv/k").then().statusCode(404);
+
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty())));
+        putIfLeader(token + 1).statusCode(409).body("type", endsWith(":not-leader"));
+        nodes().body("formatLevel", equalTo(2));
+        putIfLeader(token).statusCode(201);
+        nodes().body("formatLevel", equalTo(5));
+    }
+
+    private static ValidatableResponse putIfLeader(long token) {
+        return given().body("v")
+                .put(MEMBERS.replace("/members", "/if-leader/" + token + "/kv/k"))
+                .then();
     }
 
     private static ValidatableResponse drain(String memberId) {

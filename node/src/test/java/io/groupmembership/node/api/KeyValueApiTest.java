@@ -214,6 +214,24 @@ class KeyValueApiTest {
     }
 
     @Test
+    void aListWithValuesEndsAtOneMebibyte() {
+        String list = "/v1/namespaces/default/kv?values=true&prefix=" + path.substring(path.indexOf("test/"));
+        given().body("Zürich".getBytes(StandardCharsets.UTF_8)).put(path + "/a");
+        given().body(new byte[] {(byte) 0xFF}).put(path + "/b");
+        given().body(new byte[Limits.VALUE_BYTES]).put(path + "/c");
+        given().body(new byte[Limits.VALUE_BYTES]).put(path + "/d");
+
+        given().get(list)
+                .then()
+                .body("keys", hasSize(3))
+                .body("keys[0].value", equalTo("Zürich"))
+                .body("keys[1].valueBase64", equalTo("/w=="))
+                .body("more", equalTo(true));
+        assertThat(given().get(list.replace("true", "false")).asString()).doesNotContain("value");
+        given().get(list.replace("true", "yes")).then().statusCode(400).body("field", equalTo("values"));
+    }
+
+    @Test
     void aReadCanBeStale() {
         put(given(), "1").then().statusCode(201);
 

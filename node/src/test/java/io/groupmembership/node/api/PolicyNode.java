@@ -25,15 +25,18 @@ public class PolicyNode extends InMemoryNode {
                       - {name: writer, sha256: %s}
                       - {name: nobody, sha256: %s}
                       - {name: all, sha256: %s}
+                      - {name: keys, sha256: %s}
                     rules:
                       - {users: [reader], verbs: [get, watch], resources: ['*'], namespaces: [shop]}
                       - {users: [writer], verbs: ['*'], resources: ['*'], namespaces: [shop]}
+                      - {users: [keys], verbs: [list, update, delete], resources: [keys], namespaces: [shop]}
                       - {users: [all], verbs: ['*'], resources: ['*'], namespaces: ['*']}
                     """.formatted(
                             AccessPolicy.sha256("reader-token"),
                             AccessPolicy.sha256("writer-token"),
                             AccessPolicy.sha256("nobody-token"),
-                            AccessPolicy.sha256("all-token")));
+                            AccessPolicy.sha256("all-token"),
+                            AccessPolicy.sha256("keys-token")));
             Map<String, String> overrides = new HashMap<>(super.getConfigOverrides());
             overrides.put("gm.access", "policy");
             overrides.put("gm.policy-file", file.toAbsolutePath().toString());

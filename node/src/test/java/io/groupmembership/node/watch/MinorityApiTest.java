@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(InMemoryNode.class)
 class MinorityApiTest {
     private static final String GROUP = "/v1/namespaces/default/groups/minority";
+    private static final String KEY = "/v1/namespaces/default/kv/minority";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @Inject
@@ -40,9 +41,12 @@ class MinorityApiTest {
 
     @Test
     void onlyStaleStreamsAreServedUntilTheMajorityIsBack() throws IOException {
-        try (EventClient client = new EventClient(RestAssured.port, 4);
+        try (EventClient client = new EventClient(RestAssured.port, 8);
                 Socket ofGroup = request(GROUP + "?watch=true")) {
             Stream ofAll = client.open("/v1/watch", Optional.empty()).join();
+            Stream ofKey = client.open(KEY + "?watch=true", Optional.empty()).join();
+            Stream staleKey = client.open(KEY + "?watch=true&consistency=stale", Optional.empty())
+                    .join();
             Stream stale = client.open(GROUP + "?watch=true&consistency=stale", Optional.empty())
                     .join();
             assertThat(ofGroup.getInputStream().readNBytes(12))
@@ -52,7 +56,8 @@ class MinorityApiTest {
             replica.setMood(Mood.NO_MAJORITY);
 
             assertThat(untilClosed(ofGroup)).as("a complete response").endsWith("\r\n0\r\n\r\n");
-            await().atMost(LIMIT).until(() -> ofAll.ended);
+            await().atMost(LIMIT).until(() -> ofAll.ended && ofKey.ended);
+            given().get(KEY + "?watch=true").then().statusCode(503);
             try (Socket late = request("/v1/watch")) {
                 assertThat(untilClosed(late)).startsWith("HTTP/1.1 503").contains("no contact with a majority");
             }
@@ -66,6 +71,8 @@ class MinorityApiTest {
                     .statusCode(201);
 
             await().atMost(LIMIT).until(() -> stale.types().contains("view"));
+            given().body("v").put(KEY).then().statusCode(201);
+            await().atMost(LIMIT).until(() -> staleKey.types().contains("put"));
             client.open("/v1/watch", Optional.empty()).join();
         }
     }

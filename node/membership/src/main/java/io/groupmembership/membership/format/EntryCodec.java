@@ -148,6 +148,10 @@ public final class EntryCodec {
                 out.putByte(6).putString(key, TEXT_BYTES);
                 write(out, condition);
             }
+            case Command.IfLeader(GroupKey group, long token, Command.KvWrite write) -> {
+                write(out.putByte(19), group);
+                write(out.putLong(token), write);
+            }
             case Command.NodeUp(String nodeId, String address, String udpAddress, String hashKey) -> {
                 if (!isHashKey(hashKey.getBytes(StandardCharsets.UTF_8))) {
                     throw new IllegalArgumentException("not a hash key: " + hashKey);
@@ -258,8 +262,7 @@ public final class EntryCodec {
                 yield new Command.Remove(targets);
             }
             case 4 -> new Command.PutPolicy(readGroup(in), readPolicy(in));
-            case 5 -> new Command.KvPut(in.getString(TEXT_BYTES), in.getBytes(Limits.VALUE_BYTES), readCondition(in));
-            case 6 -> new Command.KvDelete(in.getString(TEXT_BYTES), readCondition(in));
+            case 5, 6 -> readKvWrite(in, tag);
             case 7 ->
                 new Command.NodeUp(
                         in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), readHashKey(in));
@@ -302,7 +305,16 @@ public final class EntryCodec {
             }
             case 17 -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
             case 18 -> new Command.DeleteGroup(readGroup(in));
+            case 19 -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
+        };
+    }
+
+    private static Command.KvWrite readKvWrite(WireReader in, int tag) {
+        return switch (tag) {
+            case 5 -> new Command.KvPut(in.getString(TEXT_BYTES), in.getBytes(Limits.VALUE_BYTES), readCondition(in));
+            case 6 -> new Command.KvDelete(in.getString(TEXT_BYTES), readCondition(in));
+            default -> throw new CorruptDataException("unknown tag of a write: " + tag);
         };
     }
 

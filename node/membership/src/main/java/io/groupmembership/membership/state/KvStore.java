@@ -21,17 +21,28 @@ final class KvStore {
         this.lastVersion = lastVersion;
     }
 
-    Result put(Command.KvPut put) {
-        KvEntry before = entries.get(put.key());
+    /** Why a write would change nothing; empty if it would take effect. */
+    Optional<Result> refusalOf(Command.KvWrite write) {
+        KvEntry before = entries.get(write.key());
         long version = before == null ? 0 : before.version();
-        if (!put.condition().holds(version)) {
-            return new Result.Refused(Result.Refusal.CONDITION_FAILED, version);
+        if (!write.condition().holds(version)) {
+            return Optional.of(new Result.Refused(Result.Refusal.CONDITION_FAILED, version));
         }
-        if (!hasRoom(put.key(), put.value())) {
-            return new Result.Refused(Result.Refusal.STORE_FULL, Limits.STORE_BYTES);
+        if (write instanceof Command.KvPut put && !hasRoom(put.key(), put.value())) {
+            return Optional.of(new Result.Refused(Result.Refusal.STORE_FULL, Limits.STORE_BYTES));
         }
-        write(put.key(), put.value());
-        return new Result.Written(lastVersion, before == null);
+        if (write instanceof Command.KvDelete && before == null) {
+            return Optional.of(new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0));
+        }
+        return Optional.empty();
+    }
+
+    Result put(Command.KvPut put) {
+        return refusalOf(put).orElseGet(() -> {
+            int keysBefore = entries.size();
+            write(put.key(), put.value());
+            return new Result.Written(lastVersion, entries.size() > keysBefore);
+        });
     }
 
     boolean hasRoom(String key, byte[] value) {
@@ -50,16 +61,10 @@ final class KvStore {
     }
 
     Result delete(Command.KvDelete delete) {
-        KvEntry before = entries.get(delete.key());
-        long version = before == null ? 0 : before.version();
-        if (!delete.condition().holds(version)) {
-            return new Result.Refused(Result.Refusal.CONDITION_FAILED, version);
-        }
-        if (before == null) {
-            return new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0);
-        }
-        remove(delete.key());
-        return new Result.Done();
+        return refusalOf(delete).orElseGet(() -> {
+            remove(delete.key());
+            return new Result.Done();
+        });
     }
 
     Optional<KvEntry> get(String key) {

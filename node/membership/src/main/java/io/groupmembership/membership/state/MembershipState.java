@@ -8,6 +8,8 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.KeyChange;
+import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
@@ -17,6 +19,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +47,7 @@ public final class MembershipState {
     private final Tables tables;
     private final MemberRules members;
     private final NodeRules nodes;
+    private final KeyRules keys;
     private final RecoveryRule recovery;
     private final BatchResults batchResults = new BatchResults();
     private final RequestResults requestResults = new RequestResults();
@@ -60,8 +64,13 @@ public final class MembershipState {
     }
 
     /** The rules for a state, created for its tables. */
-    record Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {
+    record Rules(
+            Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes, Function<Tables, KeyRules> keys) {
         static final Rules USUAL = new Rules(MemberRules::new, NodeRules::new);
+
+        Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {
+            this(members, nodes, KeyRules::new);
+        }
     }
 
     MembershipState(
@@ -83,9 +92,12 @@ public final class MembershipState {
                 history,
                 new RemovalRecords(),
                 store,
-                new KeptTable(store));
+                new KeptTable(store),
+                new KeyHistory());
+        tables.keyHistory().forgetUpTo(position());
         this.members = rules.members().apply(tables);
         this.nodes = rules.nodes().apply(tables);
+        this.keys = rules.keys().apply(tables);
         this.recovery = new RecoveryRule(tables, batchResults, requestResults);
     }
 
@@ -149,8 +161,8 @@ public final class MembershipState {
             case Command.Withdraw withdraw -> members.withdraw(withdraw, applying);
             case Command.Remove remove -> members.remove(remove, applying);
             case Command.PutPolicy put -> members.putPolicy(put, applying);
-            case Command.KvPut put -> tables.store().put(put);
-            case Command.KvDelete delete -> tables.store().delete(delete);
+            case Command.KvWrite write -> keys.write(write, applying);
+            case Command.IfLeader write -> keys.writeIfLeader(write, applying);
             case Command.NodeUp up -> nodes.nodeUp(up, applying);
             case Command.NodeDown down -> nodes.nodeDown(down, applying);
             case Command.Tick tick -> nodes.tick(tick, applying);
@@ -166,8 +178,8 @@ public final class MembershipState {
     // ---- reading
 
     /**
-     * The result that a request would get now, if it is a repetition under its key, or a join, an amendment or a deletion that would
-     * change nothing. Empty for all other requests.
+     * The result that a request would get now, if it is a repetition under its key, or if {@link DryRun} finds
+     * that it would change nothing. Empty for all other requests.
      */
     public Optional<Result> resultIfUnchanged(Request request) {
         return request.idempotencyKey()
@@ -343,6 +355,18 @@ public final class MembershipState {
         return tables.store().list(prefix, after, most);
     }
 
+    /** The point after all changes of keys so far. */
+    public KeyPosition keyPosition() {
+        return KeyPosition.endOf(position());
+    }
+
+    /** The later changes of keys, in order; empty if a watcher must start over. Valid only until the next entry. */
+    public Optional<Collection<KeyChange>> keyChangesAfter(KeyPosition seen) {
+        return seen.isAfter(keyPosition())
+                ? Optional.empty()
+                : tables.keyHistory().after(seen);
+    }
+
     public List<NodeRecord> nodes() {
         return tables.nodes().all();
     }
@@ -466,5 +490,6 @@ public final class MembershipState {
             ChangeHistory history,
             RemovalRecords removals,
             KvStore store,
-            KeptTable kept) {}
+            KeptTable kept,
+            KeyHistory keyHistory) {}
 }

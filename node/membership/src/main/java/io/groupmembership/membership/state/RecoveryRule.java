@@ -58,6 +58,7 @@ final class RecoveryRule {
         tables.groups().raiseViewFloor(floor);
         tables.store().raiseVersions(floor);
         tables.history().forgetAll(floor);
+        tables.keyHistory().forgetUpTo(tables.numbers().of(applying.logIndex()));
         batchResults.forgetAll();
         requestResults.forgetUnproven(recover.renewsTokens() ? 0 : recover.provenIncarnation());
         for (GroupState group : tables.groups().all()) {

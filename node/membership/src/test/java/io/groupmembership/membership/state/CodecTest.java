@@ -59,7 +59,9 @@ class CodecTest {
             assertThat(read.batch().requests()).hasSameSizeAs(entry.batch().requests());
             for (int i = 0; i < read.batch().requests().size(); i++) {
                 Request request = read.batch().requests().get(i);
-                if (!(request.command() instanceof Command.KvPut)) { // arrays have no equality
+                Command command =
+                        request.command() instanceof Command.IfLeader leader ? leader.write() : request.command();
+                if (!(command instanceof Command.KvPut)) { // arrays have no equality
                     assertThat(request).isEqualTo(entry.batch().requests().get(i));
                 }
             }

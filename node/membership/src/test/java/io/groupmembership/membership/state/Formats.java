@@ -185,6 +185,15 @@ final class Formats {
         return state;
     }
 
+    static Entry entryWithLeadersWrites() {
+        GroupKey group = new GroupKey("default", "web");
+        List<Command> commands = List.of(
+                new Command.IfLeader(
+                        group, 1L << 41, new Command.KvPut("default/a", new byte[] {7}, new KvCondition.VersionIs(3))),
+                new Command.IfLeader(group, 5, new Command.KvDelete("default/a", new KvCondition.Always())));
+        return new Entry("node-2", 1_700_000_003_000L, new Batch(-11, 1, 1, requests(commands, 600)));
+    }
+
     static MembershipState stateWithConditions() {
         MembershipState state = stateWithKeeping();
         state.raiseLevel(FormatLevel.CONDITIONS);

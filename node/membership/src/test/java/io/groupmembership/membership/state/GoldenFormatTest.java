@@ -149,6 +149,16 @@ class GoldenFormatTest {
     }
 
     @Test
+    void aLeadersWriteAndItsRefusalHaveTheirBytes() throws IOException {
+        String golden = golden("entry-if-leader-v1.hex");
+
+        assertThat(hex(TestCluster.bytes(Formats.entryWithLeadersWrites()))).isEqualTo(golden);
+        assertThat(hex(TestCluster.bytes(EntryCodec.decode(bytes(golden))))).isEqualTo(golden);
+        assertThat(hex(ResultCodec.encode(List.of(new Result.Refused(Result.Refusal.NOT_LEADER, 0)))))
+                .isEqualTo("0107120000000000000000");
+    }
+
+    @Test
     void aSnapshotWithConditionsHasTheBytesOfVersionSix() throws IOException {
         String golden = golden("snapshot-v6.hex");
         MembershipState restored = TestCluster.restore(bytes(golden));

@@ -50,6 +50,10 @@ record Schedule(List<Entry> entries) {
         return of(most, 1);
     }
 
+    static Schedule ofSingleCommands(List<Long> seeds) {
+        return new Drawer(1).draw(seeds);
+    }
+
     /** The same log without its deletions of groups. */
     Schedule withoutDeletions() {
         return new Schedule(entries.stream()
@@ -155,6 +159,9 @@ record Schedule(List<Entry> entries) {
             if (random.nextInt(25) == 0) {
                 return ofKeeping(random);
             }
+            if (random.nextInt(15) == 0) {
+                return ifLeader(random);
+            }
             int dice = random.nextInt(100);
             if (dice < 34) {
                 List<Joiner> joiners = new ArrayList<>();
@@ -211,6 +218,23 @@ record Schedule(List<Entry> entries) {
             String nodeId = nodeId(random);
             int liveness = state.node(nodeId).map(NodeRecord::liveness).orElse(0);
             return new Command.NodeDown(nodeId, random.nextInt(4) == 0 ? liveness + 1 : liveness);
+        }
+
+        /** With the token of the leader, of another member, of another group's leader, or with any earlier one. */
+        private Command ifLeader(RandomGenerator random) {
+            GroupKey group = group(random);
+            Optional<Member> holder = switch (random.nextInt(5)) {
+                case 0, 1 -> state.leader(group);
+                case 2 -> member(group, id(random));
+                case 3 -> state.leader(group(random));
+                default -> Optional.empty();
+            };
+            return new Command.IfLeader(
+                    group,
+                    holder.map(Member::leadOrder).orElseGet(() -> random.nextLong(state.lastIncarnation() + 1)),
+                    random.nextInt(3) == 0
+                            ? new Command.KvDelete(key(random), condition(random))
+                            : new Command.KvPut(key(random), new byte[1], condition(random)));
         }
 
         private Command ofKeeping(RandomGenerator random) {

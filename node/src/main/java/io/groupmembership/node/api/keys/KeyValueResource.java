@@ -1,21 +1,13 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.membership.Command;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.KvEntry;
-import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.EntityTags;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.http.StrictJson;
-import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.KeyVersion;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -25,7 +17,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -43,13 +34,12 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 public class KeyValueResource {
     public static final String STORE = "/v1/namespaces/{namespace}/kv";
     public static final String KEY = "/{key:.+}";
-    private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
 
     private final Reads reads;
-    private final Writes writes;
+    private final KeyWrites writes;
 
-    KeyValueResource(Reads reads, Writes writes) {
+    KeyValueResource(Reads reads, KeyWrites writes) {
         this.reads = reads;
         this.writes = writes;
     }
@@ -59,7 +49,8 @@ public class KeyValueResource {
     @Operation(
             operationId = "getValue",
             summary = "The value of a key",
-            description = "The bytes as they were written. The entity tag is the version; each write has a new one.")
+            description = "The bytes as they were written. The entity tag is the version; each write has a new one."
+                    + " With `watch=true`, a stream of the value and its changes.")
     @APIResponse(
             responseCode = "200",
             description = "The value",
@@ -73,6 +64,7 @@ public class KeyValueResource {
     public CompletionStage<Response> get(
             @PathParam("namespace") String namespace, @PathParam("key") String key, @Context RoutingContext http) {
         String storeKey = ResourceNames.storeKey(namespace, key);
+        KeyParameters.refuseMistakenConditions(http);
         KvCondition condition =
                 EntityTags.condition(Optional.empty(), RequestHeaders.single(http.request(), IF_NONE_MATCH));
         return reads.lookUp(http, state -> state.kv(storeKey))
@@ -121,28 +113,7 @@ public class KeyValueResource {
     @APIResponse(responseCode = "507", ref = "Full")
     public CompletionStage<Response> put(
             @PathParam("namespace") String namespace, @PathParam("key") String key, @Context RoutingContext http) {
-        String storeKey = ResourceNames.storeKey(namespace, key);
-        KvCondition condition = condition(http.request());
-        byte[] value = CollectedBody.bytes(http);
-        if (value.length > Limits.VALUE_BYTES) {
-            throw Problems.bodyTooLarge(Limits.VALUE_BYTES);
-        }
-        return writes.propose(
-                        http,
-                        List.of(namespace, "kv", key),
-                        digest -> digest.add(condition.toString()).add(value),
-                        new Command.KvPut(storeKey, value, condition))
-                .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
-                    Result.Written written = (Result.Written) result;
-                    return Response.status(written.created() ? 201 : 200)
-                            .type(MediaType.APPLICATION_JSON_TYPE)
-                            .header("ETag", EntityTags.of(written.version()))
-                            .entity(StrictJson.write(new KeyVersion(namespace, key, written.version())))
-                            .build();
-                });
+        return writes.put(namespace, key, Optional.empty(), http);
     }
 
     @DELETE
@@ -156,23 +127,6 @@ public class KeyValueResource {
     @APIResponse(responseCode = "412", ref = "ConditionFailed")
     public CompletionStage<Response> delete(
             @PathParam("namespace") String namespace, @PathParam("key") String key, @Context RoutingContext http) {
-        String storeKey = ResourceNames.storeKey(namespace, key);
-        KvCondition condition = condition(http.request());
-        return writes.propose(
-                        http,
-                        List.of(namespace, "kv", key),
-                        digest -> digest.add(condition.toString()),
-                        new Command.KvDelete(storeKey, condition))
-                .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
-                    return Response.noContent().build();
-                });
-    }
-
-    private static KvCondition condition(HttpServerRequest request) {
-        return EntityTags.condition(
-                RequestHeaders.single(request, IF_MATCH), RequestHeaders.single(request, IF_NONE_MATCH));
+        return writes.delete(namespace, key, Optional.empty(), http);
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.keys;
 
+import io.groupmembership.membership.KvEntry;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
@@ -13,6 +14,9 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
@@ -31,6 +35,9 @@ public class KeysResource {
     /** The limit on keys in one answer: no log entry is applied while they are collected. */
     public static final int MOST = 1_000;
 
+    /** The limit on the values of one answer; more than the largest value. */
+    private static final int MOST_VALUE_BYTES = 1024 * 1024;
+
     private final Reads reads;
 
     KeysResource(Reads reads) {
@@ -41,7 +48,13 @@ public class KeysResource {
     @Operation(
             operationId = "getKeys",
             summary = "The keys of a namespace",
-            description = "In order, without values, 1,000 at most. Use `after` to get the next ones.")
+            description = "In order, 1,000 at most. Use `after` to get the next ones. With `watch=true`, a stream of"
+                    + " the values and their changes.")
+    @Parameter(
+            name = "values",
+            in = ParameterIn.QUERY,
+            description = "`true` adds the values, up to 1 MiB in one answer",
+            schema = @Schema(type = SchemaType.BOOLEAN))
     @Parameter(
             name = "prefix",
             in = ParameterIn.QUERY,
@@ -58,31 +71,35 @@ public class KeysResource {
             content = @Content(schema = @Schema(implementation = Keys.class)))
     public CompletionStage<Keys> keys(@PathParam("namespace") String name, @Context RoutingContext http) {
         String namespace = ResourceNames.namespace(name) + "/";
-        String prefix = QueryParameters.single(http, "prefix").orElse("");
+        String prefix = KeyParameters.prefix(http);
         String after = QueryParameters.single(http, "after").orElse("");
-        // a valid prefix may end with a character that a key may not end with
-        check("prefix", prefix, prefix + "a");
-        check("after", after, after);
+        boolean values = QueryParameters.isTrue(http, "values");
+        if (!after.isEmpty()) {
+            Names.keyProblem(after).ifPresent(phrase -> {
+                throw Problems.invalidParameter("after", phrase);
+            });
+        }
         return reads.read(
                         http,
                         state -> state.keys(namespace + prefix, after.isEmpty() ? "" : namespace + after, MOST + 1))
-                .thenApply(found -> new Keys(
-                        name,
-                        found.stream()
-                                .limit(MOST)
-                                .map(one -> new Keys.Key(
-                                        one.getKey().substring(namespace.length()),
-                                        one.getValue().version(),
-                                        one.getValue().value().length))
-                                .toList(),
-                        found.size() > MOST));
+                .thenApply(found -> page(name, found, values));
     }
 
-    private static void check(String parameter, String value, String key) {
-        if (!value.isEmpty()) {
-            Names.keyProblem(key).ifPresent(phrase -> {
-                throw Problems.invalidParameter(parameter, phrase);
-            });
+    private static Keys page(String namespace, List<Map.Entry<String, KvEntry>> found, boolean values) {
+        List<Keys.Key> keys = new ArrayList<>();
+        long valueBytes = 0;
+        for (Map.Entry<String, KvEntry> one : found) {
+            String key = one.getKey().substring(namespace.length() + 1);
+            KvEntry entry = one.getValue();
+            valueBytes += entry.value().length;
+            if (keys.size() == MOST || (values && valueBytes > MOST_VALUE_BYTES)) {
+                break;
+            }
+            keys.add(
+                    values
+                            ? Keys.Key.withValue(key, entry.version(), entry.value())
+                            : new Keys.Key(key, entry.version(), entry.value().length));
         }
+        return new Keys(namespace, keys, keys.size() < found.size());
     }
 }

@@ -154,6 +154,13 @@ final class FieldDescriptions {
                             "total", "the number of silent members",
                             "members", "the first 1,000, those with the most missed heartbeats first")),
             Map.entry(
+                    "Key",
+                    Map.of(
+                            "bytes", "the size of the value",
+                            "value",
+                                    "if asked for, and if it is UTF-8 without control characters except tabs and line breaks",
+                            "valueBase64", "if asked for, and if it is no such text")),
+            Map.entry(
                     "Silent",
                     Map.of(
                             "monitor", "the node that gets no answer",

@@ -87,6 +87,7 @@ public final class FieldLimits {
                     case "namespace" -> name(schema, NAMESPACE, Limits.NAME_CHARACTERS);
                     case "group" -> name(schema, GROUP, Limits.NAME_CHARACTERS);
                     case "key" -> name(schema, KEY, Limits.KEY_CHARACTERS);
+                    case "token" -> name(schema, "^[1-9][0-9]*$", 18);
                     default -> name(schema, MEMBER_ID, Limits.MEMBER_ID_CHARACTERS);
                 }
                 parameter.setSchema(schema);

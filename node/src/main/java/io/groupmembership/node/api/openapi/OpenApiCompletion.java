@@ -27,6 +27,7 @@ import org.eclipse.microprofile.openapi.models.responses.APIResponse;
 @OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
 public final class OpenApiCompletion implements OASFilter {
     private static final String GROUP_PATH = "/v1/namespaces/{namespace}/groups/{group}";
+    private static final String KEYS_PATH = "/v1/namespaces/{namespace}/kv";
 
     /** Answered from the node's own state: {@code consistency} does not apply. */
     private static final Set<String> OF_THIS_NODE = Set.of("/v1/raft", "/v1/changes", "/v1/silent");
@@ -41,6 +42,10 @@ public final class OpenApiCompletion implements OASFilter {
             Map.entry(
                     "ConditionFailed",
                     "The condition of If-Match or If-None-Match is false; the header ETag has the current version"),
+            Map.entry(
+                    "NotLeader",
+                    "`not-leader`: the token does not lead the group. `older-node`: a node does not know format level 5,"
+                            + " or holds the cluster below it. Nothing was changed"),
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
                     "TooEarly",
@@ -147,6 +152,38 @@ public final class OpenApiCompletion implements OASFilter {
                 .addParameter(query("watch", "`true` asks for a stream of server-sent events")
                         .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
                 .addParameter(lastEventId());
+        addKeyStreams(api);
+    }
+
+    private static void addKeyStreams(OpenAPI api) {
+        api.getComponents()
+                .addSchema(
+                        "KeyEvent",
+                        OASFactory.createSchema()
+                                .addType(SchemaType.OBJECT)
+                                .addProperty(
+                                        "event",
+                                        type(SchemaType.STRING)
+                                                .enumeration(List.of("reset", "put", "delete", "synced")))
+                                .addProperty("id", type(SchemaType.STRING))
+                                .addProperty("data", type(SchemaType.STRING).contentMediaType("application/json"))
+                                .description("A server-sent event of a stream of keys. `reset`: forget all keys, a"
+                                        + " list follows. `put`: a Key with its value. `delete`: an object with `key`."
+                                        + " `synced`: the list is complete. Events have ids only from then on."));
+        for (String path : List.of(KEYS_PATH, KEYS_PATH + "/{key}")) {
+            Operation read = api.getPaths().getPathItem(path).getGET();
+            read.addTag("watch")
+                    .addParameter(query("watch", "`true` asks for a stream of server-sent events")
+                            .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
+                    .addParameter(lastEventId().schema(type(SchemaType.STRING)));
+            read.getResponses()
+                    .getAPIResponse("200")
+                    .getContent()
+                    .addMediaType(
+                            "text/event-stream",
+                            OASFactory.createMediaType()
+                                    .schema(OASFactory.createSchema().ref("KeyEvent")));
+        }
     }
 
     private static Parameter lastEventId() {

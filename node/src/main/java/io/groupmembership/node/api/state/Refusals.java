@@ -44,6 +44,8 @@ public final class Refusals {
                         "group-not-empty",
                         "the group waits for " + members(number)
                                 + " that joined with keep: find the names among its removals (gm history), and remove each (gm leave)");
+            case NOT_LEADER ->
+                Problems.conflict("not-leader", "this token does not lead the group: nothing was changed");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");

@@ -16,6 +16,7 @@ final class CommandSize {
             case Command.Remove remove -> 400 * remove.targets().size();
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();
+            case Command.IfLeader leader -> 160 + estimate(leader.write());
             case Command.Leave leave -> 64 + leave.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
             case Command.PutPolicy _, Command.DeleteGroup _ -> 128;

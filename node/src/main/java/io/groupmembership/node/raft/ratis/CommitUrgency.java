@@ -8,8 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Whether a leader must tell its followers of commits at once. Watchers and monitors wait for every change of a group.
- * But only readers wait for a change of a key, and they ask the leader first. So while only keys are written and nobody
- * reads, the news of a commit can travel with the next entry, which saves half of the messages. Thread-safe.
+ * But readers of a key ask the leader first, and its watchers can wait a few milliseconds. So while only keys are written
+ * and nobody reads, the news of a commit can travel with the next entry, which saves half of the messages. Thread-safe.
  */
 public final class CommitUrgency {
     /** Longer than most commits take, and much shorter than the time between two ticks. */
@@ -43,7 +43,7 @@ public final class CommitUrgency {
     }
 
     private static boolean changesKey(Request request) {
-        return request.command() instanceof Command.KvPut || request.command() instanceof Command.KvDelete;
+        return request.command() instanceof Command.KvWrite || request.command() instanceof Command.IfLeader;
     }
 
     /** Somebody is about to wait for a commit. */

@@ -1,0 +1,156 @@
+package io.groupmembership.cli.kv;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.StandardOutput;
+import io.groupmembership.cli.http.Answer;
+import io.groupmembership.cli.http.FollowedStream;
+import io.groupmembership.cli.http.FollowedStream.SseEvent;
+import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.http.Request;
+import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.show.Json;
+import io.groupmembership.protocol.api.Keys;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints the values of keys, and then their changes. If the stream starts over, it prints only what differs. */
+@Command(
+        name = "watch",
+        description = "Print a key, and then a line for each change of it.",
+        footer = {"", "-o json prints each event on one line, with the whole value."})
+public final class KvWatchCommand implements Callable<Integer> {
+    /** Long enough for a cluster to restart, so that the watch continues. */
+    private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(60);
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
+
+    private final Invocation invocation;
+
+    @Mixin
+    private final KeyOptions options = new KeyOptions();
+
+    @Parameters(paramLabel = "KEY", arity = "0..1")
+    private String key = "";
+
+    @Option(names = "--prefix", description = "Watch all keys that begin with KEY; without KEY, the whole namespace.")
+    private boolean prefix;
+
+    @Option(names = "--events", paramLabel = "N", description = "Stop after this many lines.")
+    private long events = Long.MAX_VALUE;
+
+    private final Map<String, Long> shownVersions = new HashMap<>();
+
+    /** Keys that were shown before a reset, and not listed since. */
+    private final Set<String> unconfirmed = new TreeSet<>();
+
+    private boolean everSynced;
+    private long lines;
+
+    /** A line of {@code -o json}. */
+    record Line(
+            String event,
+            String key,
+            @Nullable Long version,
+            @Nullable String value,
+            @Nullable String valueBase64) {}
+
+    public KvWatchCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!prefix && (key.isEmpty() || key.endsWith("/"))) {
+            throw new CliFailure(ExitCode.USAGE, "name a KEY, or add --prefix to watch several keys");
+        }
+        if (events < 1) {
+            throw new CliFailure(ExitCode.USAGE, "--events must be 1 or more");
+        }
+        Request request = prefix ? options.list(key) : Request.get(options.path(key));
+        ServerOptions.Target target = options.target(invocation);
+        if (invocation.out() instanceof StandardOutput output) {
+            output.endProcessWithReader();
+        }
+        new FollowedStream(target.connector(), target.servers(), OUTAGE_LIMIT, "", invocation.err()::println)
+                .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::take);
+        return ExitCode.OK;
+    }
+
+    /** An older node ignores the parameter: it answers as if the key or the list was read. */
+    private static Optional<CliFailure> olderNode(Answer noStream) {
+        return noStream.status() == 200 || noStream.status() == 406 || Refusal.hasCode(noStream, "key-not-found")
+                ? Optional.of(Refusal.olderNode(noStream.server(), "gm kv watch", ""))
+                : Optional.empty();
+    }
+
+    private boolean take(SseEvent event) {
+        byte[] data = event.data().getBytes(StandardCharsets.UTF_8);
+        switch (event.type()) {
+            case "reset" -> reset();
+            case "put" -> put(Json.read(data, Keys.Key.class));
+            case "delete" -> delete(Json.read(data, Keys.Key.class).key());
+            case "synced" -> synced();
+            default -> {}
+        }
+        return !invocation.out().checkError() && lines < events;
+    }
+
+    private void reset() {
+        if (everSynced) {
+            invocation.err().println("the node no longer has all changes: continuing with the current values");
+        }
+        unconfirmed.addAll(shownVersions.keySet());
+    }
+
+    private void synced() {
+        unconfirmed.forEach(this::delete);
+        unconfirmed.clear();
+        if (!everSynced && shownVersions.isEmpty()) {
+            invocation.err().println(prefix ? "no such keys yet: waiting" : key + " does not exist yet: waiting");
+        }
+        everSynced = true;
+    }
+
+    private void put(Keys.Key put) {
+        unconfirmed.remove(put.key());
+        Long before = shownVersions.put(put.key(), put.version());
+        if (before == null || before != put.version()) {
+            show(
+                    new Line("put", put.key(), put.version(), put.value(), put.valueBase64()),
+                    "put      " + put.key() + "   version " + put.version() + "   " + ValueText.of(put));
+        }
+    }
+
+    private void delete(String deleted) {
+        if (shownVersions.remove(deleted) != null) {
+            show(new Line("delete", deleted, null, null, null), "delete   " + deleted);
+        }
+    }
+
+    private void show(Line line, String text) {
+        if (lines++ < events) {
+            invocation
+                    .out()
+                    .println(
+                            options.isJson()
+                                    ? new String(Json.write(line), StandardCharsets.UTF_8)
+                                    : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + text);
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.groupmembership.client;
+
+import io.groupmembership.client.NodeCalls.Answer;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.Names;
+import io.groupmembership.protocol.api.Keys;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The keys of one namespace:
+ *
+ * <pre>
+ * KeyValues keys = KeyValues.ofNodes(nodes, "default");
+ * keys.ifLeader("payments", token).put("payments/offset", bytes);
+ * </pre>
+ *
+ * <p>Reads and writes are linearizable. A call tries the nodes in turn, for 10 s by default, and a write takes effect at
+ * most once. After a {@link RefusedException}, nothing has changed. After any other {@link IOException}, a write may
+ * have taken effect. An invalid name or value causes an {@link IllegalArgumentException}.
+ *
+ * <p>Immutable and thread-safe.
+ */
+public final class KeyValues {
+    /** The version of a key that does not exist. */
+    public static final long ABSENT = 0;
+
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    private final NodeCalls calls;
+    private final String namespacePath;
+    private final Optional<Leader> leader;
+
+    private record Leader(String group, long token) {}
+
+    /**
+     * A key with its value.
+     *
+     * @param version changes with every write, and is never reused
+     */
+    @SuppressWarnings("ArrayRecordComponent") // compared by content below
+    public record Entry(String key, byte[] value, long version) {
+        /** The value, read as UTF-8. */
+        public String text() {
+            return new String(value, StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Entry entry
+                    && key.equals(entry.key)
+                    && version == entry.version
+                    && Arrays.equals(value, entry.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(key, version);
+        }
+
+        @Override
+        public String toString() {
+            return key + " (version " + version + ", " + value.length + " bytes)";
+        }
+    }
+
+    private KeyValues(NodeCalls calls, String namespacePath, Optional<Leader> leader) {
+        this.calls = calls;
+        this.namespacePath = namespacePath;
+        this.leader = leader;
+    }
+
+    /** The nodes must accept anonymous requests in plain text. */
+    public static KeyValues ofNodes(List<URI> nodes, String namespace) {
+        return ofNodes(nodes, namespace, GroupWatch.plain(), Optional::empty);
+    }
+
+    /**
+     * @param http has the CAs to trust and the client certificate, if there is one
+     * @param bearerToken is called before each call
+     */
+    public static KeyValues ofNodes(
+            List<URI> nodes, String namespace, HttpClient http, Supplier<Optional<String>> bearerToken) {
+        check("namespace", Names.namespaceProblem(namespace));
+        return new KeyValues(
+                new NodeCalls(nodes, http, bearerToken, LIMIT), "/v1/namespaces/" + namespace, Optional.empty());
+    }
+
+    /** The same keys, with another time limit for each request. */
+    public KeyValues withTimeout(Duration limit) {
+        if (limit.isNegative() || limit.isZero()) {
+            throw new IllegalArgumentException("limit must be positive");
+        }
+        return new KeyValues(calls.withLimit(limit), namespacePath, leader);
+    }
+
+    /**
+     * The same keys, but a write takes effect only if the fencing token leads the group at that moment. Otherwise it
+     * throws a {@link NotLeaderException}. Reads have no condition.
+     *
+     * @param group of the same namespace
+     */
+    public KeyValues ifLeader(String group, long token) {
+        check("group", Names.groupProblem(group));
+        check("token", Names.tokenProblem(Long.toString(token)));
+        return new KeyValues(calls, namespacePath, Optional.of(new Leader(group, token)));
+    }
+
+    /** Empty if the key does not exist. */
+    public Optional<Entry> get(String key) throws IOException, InterruptedException {
+        check("key", Names.keyProblem(key));
+        Answer answer = calls.read(namespacePath + "/kv/" + key);
+        return answer.code().equals("key-not-found")
+                ? Optional.empty()
+                : Optional.of(new Entry(key, accepted(answer).response().body(), version(answer)));
+    }
+
+    /** All keys with a prefix, in order. A long list takes several reads, so it need not be the state of one moment. */
+    public List<Entry> list(String prefix) throws IOException, InterruptedException {
+        check("prefix", Names.prefixProblem(prefix));
+        List<Entry> entries = new ArrayList<>();
+        String after = "";
+        while (true) {
+            Answer answer =
+                    accepted(calls.read(namespacePath + "/kv?values=true&prefix=" + prefix + "&after=" + after));
+            Keys page = NodeCalls.JSON.readValue(answer.response().body(), Keys.class);
+            for (Keys.Key key : page.keys()) {
+                byte[] value = key.content().orElseThrow(() -> olderNode(answer, "a list with values"));
+                entries.add(new Entry(key.key(), value, key.version()));
+                after = key.key();
+            }
+            if (!page.more() || page.keys().isEmpty()) {
+                return List.copyOf(entries);
+            }
+        }
+    }
+
+    /** Sets a value, whether or not the key exists, and returns its version. */
+    public long put(String key, byte[] value) throws IOException, InterruptedException {
+        return version(accepted(write(key, putting(value))));
+    }
+
+    /**
+     * Sets a value only if the key has this version.
+     *
+     * @param version {@link #ABSENT} if the key must not exist
+     * @return the new version; empty if the key has another one
+     */
+    public OptionalLong compareAndSet(String key, long version, byte[] value) throws IOException, InterruptedException {
+        Answer answer = write(
+                key,
+                version == ABSENT
+                        ? putting(value).header("If-None-Match", "*")
+                        : putting(value).header("If-Match", tag(version)));
+        return answer.code().equals("condition-failed")
+                ? OptionalLong.empty()
+                : OptionalLong.of(version(accepted(answer)));
+    }
+
+    /** Deletes a key; false if it did not exist. */
+    public boolean delete(String key) throws IOException, InterruptedException {
+        return deleted(write(key, HttpRequest.newBuilder().DELETE()));
+    }
+
+    /** Deletes a key only if it has this version; false if it has another, or does not exist. */
+    public boolean compareAndDelete(String key, long version) throws IOException, InterruptedException {
+        return deleted(write(key, HttpRequest.newBuilder().DELETE().header("If-Match", tag(version))));
+    }
+
+    private static boolean deleted(Answer answer) throws IOException {
+        return !answer.code().equals("key-not-found")
+                && !answer.code().equals("condition-failed")
+                && accepted(answer).status() == 204;
+    }
+
+    private Answer write(String key, HttpRequest.Builder request) throws IOException, InterruptedException {
+        check("key", Names.keyProblem(key));
+        if (leader.isEmpty()) {
+            return calls.write(request, namespacePath + "/kv/" + key);
+        }
+        String group = leader.get().group;
+        long token = leader.get().token;
+        Answer answer = calls.write(request, namespacePath + "/groups/" + group + "/if-leader/" + token + "/kv/" + key);
+        return switch (answer.code()) {
+            case "not-leader" -> throw new NotLeaderException(group, token);
+            case "not-found" -> throw olderNode(answer, "a write as the leader");
+            default -> answer;
+        };
+    }
+
+    private static HttpRequest.Builder putting(byte[] value) {
+        if (value.length > Limits.VALUE_BYTES) {
+            throw new IllegalArgumentException("value must have at most " + Limits.VALUE_BYTES + " bytes");
+        }
+        return HttpRequest.newBuilder()
+                .header("Content-Type", "application/octet-stream")
+                .PUT(HttpRequest.BodyPublishers.ofByteArray(value));
+    }
+
+    private static Answer accepted(Answer answer) throws IOException {
+        if (answer.status() >= 300) {
+            throw answer.failure();
+        }
+        return answer;
+    }
+
+    private static RefusedException olderNode(Answer answer, String feature) {
+        return new RefusedException(
+                "older-node", answer.node() + " runs a release that is too old for " + feature + ": upgrade the nodes");
+    }
+
+    private static String tag(long version) {
+        return "\"" + version + "\"";
+    }
+
+    private static long version(Answer answer) throws IOException {
+        // a proxy that compresses makes the tag weak
+        String number =
+                answer.response().headers().firstValue("ETag").orElse("").replaceAll("W/|\"", "");
+        if (!number.matches("\\d{1,18}")) {
+            throw new IOException(answer.node() + " answered without a version: is it a group membership node?");
+        }
+        return Long.parseLong(number);
+    }
+
+    private static void check(String name, Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw new IllegalArgumentException(name + " " + problem.get());
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.groupmembership.node.api.keys;
+
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.protocol.api.KeyVersion;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.headers.Header;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+
+/**
+ * Writes that take effect only while a token leads its group. The condition is in the path, because an older node
+ * refuses an unknown path, but ignores an unknown header or query parameter.
+ */
+@Path(IfLeaderResource.STORE)
+@Tag(name = "kv")
+public class IfLeaderResource {
+    public static final String STORE = "/v1/namespaces/{namespace}/groups/{group}/if-leader/{token}/kv";
+
+    private static final String ONLY_IF =
+            " only if this fencing token leads the group when the write is applied. Needs format level 5.";
+
+    private final KeyWrites writes;
+
+    IfLeaderResource(KeyWrites writes) {
+        this.writes = writes;
+    }
+
+    @PUT
+    @Path(KeyValueResource.KEY)
+    @Operation(
+            operationId = "putValueIfLeader",
+            summary = "Write a value as the leader of a group",
+            description = "Like putValue, but" + ONLY_IF)
+    @RequestBody(
+            description = "The value: any bytes of any type",
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_OCTET_STREAM,
+                            schema = @Schema(type = SchemaType.STRING, format = "binary")))
+    @APIResponse(
+            responseCode = "201",
+            description = "The key is new",
+            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_JSON,
+                            schema = @Schema(implementation = KeyVersion.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "The key has a new value",
+            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_JSON,
+                            schema = @Schema(implementation = KeyVersion.class)))
+    @APIResponse(responseCode = "409", ref = "NotLeader")
+    @APIResponse(responseCode = "412", ref = "ConditionFailed")
+    @APIResponse(responseCode = "507", ref = "Full")
+    public CompletionStage<Response> put(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String group,
+            @PathParam("token") String token,
+            @PathParam("key") String key,
+            @Context RoutingContext http) {
+        return writes.put(namespace, key, leader(namespace, group, token), http);
+    }
+
+    @DELETE
+    @Path(KeyValueResource.KEY)
+    @Operation(
+            operationId = "deleteValueIfLeader",
+            summary = "Delete a key as the leader of a group",
+            description = "Like deleteValue, but" + ONLY_IF)
+    @APIResponse(responseCode = "204", description = "The key is deleted")
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    @APIResponse(responseCode = "409", ref = "NotLeader")
+    @APIResponse(responseCode = "412", ref = "ConditionFailed")
+    public CompletionStage<Response> delete(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String group,
+            @PathParam("token") String token,
+            @PathParam("key") String key,
+            @Context RoutingContext http) {
+        return writes.delete(namespace, key, leader(namespace, group, token), http);
+    }
+
+    private static Optional<KeyWrites.Leader> leader(String namespace, String group, String token) {
+        return Optional.of(new KeyWrites.Leader(ResourceNames.group(namespace, group), ResourceNames.token(token)));
+    }
+}

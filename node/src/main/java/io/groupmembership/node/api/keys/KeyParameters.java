@@ -1,0 +1,41 @@
+package io.groupmembership.node.api.keys;
+
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.protocol.Names;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+
+/** Checks the parameters of requests for keys. Throws a problem that names the invalid one. */
+public final class KeyParameters {
+    /** What users try first. Ignoring one would make a write unconditional that is meant to be conditional. */
+    private static final List<String> MISTAKEN_CONDITIONS = List.of("incarnation", "if-leader", "ifLeader");
+
+    private static final String USE_THE_PATH = "is not a condition on a key: to write only as the leader of a group,"
+            + " use the path /v1/namespaces/NAMESPACE/groups/GROUP/if-leader/TOKEN/kv/KEY; for a version, use If-Match";
+
+    private KeyParameters() {}
+
+    /** Empty for all keys of the namespace. */
+    public static String prefix(RoutingContext http) {
+        String prefix = QueryParameters.single(http, "prefix").orElse("");
+        Names.prefixProblem(prefix).ifPresent(phrase -> {
+            throw Problems.invalidParameter("prefix", phrase);
+        });
+        return prefix;
+    }
+
+    public static void refuseMistakenConditions(RoutingContext http) {
+        if (http.request().headers().contains("If-Leader")) {
+            throw Problems.invalidHeader("If-Leader", USE_THE_PATH);
+        }
+        MISTAKEN_CONDITIONS.forEach(parameter -> refuse(http, parameter, USE_THE_PATH));
+    }
+
+    /** Refuses a request that has the parameter. */
+    public static void refuse(RoutingContext http, String parameter, String phrase) {
+        if (QueryParameters.has(http, parameter)) {
+            throw Problems.invalidParameter(parameter, phrase);
+        }
+    }
+}

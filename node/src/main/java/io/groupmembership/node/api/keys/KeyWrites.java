@@ -1,0 +1,107 @@
+package io.groupmembership.node.api.keys;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.Result;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.RequestDigest;
+import io.groupmembership.node.api.state.Writes;
+import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.node.http.EntityTags;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.RequestHeaders;
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.KeyVersion;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Puts and deletes keys, with the conditions of the request. */
+@ApplicationScoped
+class KeyWrites {
+    private final Writes writes;
+
+    /** The token that must lead a group. */
+    record Leader(GroupKey group, long token) {}
+
+    KeyWrites(Writes writes) {
+        this.writes = writes;
+    }
+
+    CompletionStage<Response> put(String namespace, String key, Optional<Leader> leader, RoutingContext http) {
+        String storeKey = ResourceNames.storeKey(namespace, key);
+        KvCondition condition = condition(http);
+        byte[] value = CollectedBody.bytes(http);
+        if (value.length > Limits.VALUE_BYTES) {
+            throw Problems.bodyTooLarge(Limits.VALUE_BYTES);
+        }
+        return propose(
+                        http,
+                        List.of(namespace, "kv", key),
+                        digest -> digest.add(condition.toString()).add(value),
+                        new Command.KvPut(storeKey, value, condition),
+                        leader)
+                .thenApply(result -> {
+                    Result.Written written = (Result.Written) accepted(result);
+                    return Response.status(written.created() ? 201 : 200)
+                            .type(MediaType.APPLICATION_JSON_TYPE)
+                            .header("ETag", EntityTags.of(written.version()))
+                            .entity(StrictJson.write(new KeyVersion(namespace, key, written.version())))
+                            .build();
+                });
+    }
+
+    CompletionStage<Response> delete(String namespace, String key, Optional<Leader> leader, RoutingContext http) {
+        String storeKey = ResourceNames.storeKey(namespace, key);
+        KvCondition condition = condition(http);
+        return propose(
+                        http,
+                        List.of(namespace, "kv", key),
+                        digest -> digest.add(condition.toString()),
+                        new Command.KvDelete(storeKey, condition),
+                        leader)
+                .thenApply(KeyWrites::accepted)
+                .thenApply(_ -> Response.noContent().build());
+    }
+
+    /** The leader is part of the content, so that one Idempotency-Key can't stand for writes with different tokens. */
+    private CompletionStage<Result> propose(
+            RoutingContext http,
+            List<String> resource,
+            Consumer<RequestDigest> content,
+            Command.KvWrite write,
+            Optional<Leader> leader) {
+        if (leader.isEmpty()) {
+            return writes.propose(http, resource, content, write);
+        }
+        GroupKey group = leader.get().group();
+        long token = leader.get().token();
+        return writes.propose(
+                http,
+                resource,
+                content.andThen(digest -> digest.add(group.name() + ":" + token)),
+                new Command.IfLeader(group, token, write));
+    }
+
+    private static Result accepted(Result result) {
+        if (result instanceof Result.Refused refused) {
+            throw Refusals.problem(refused);
+        }
+        return result;
+    }
+
+    private static KvCondition condition(RoutingContext http) {
+        KeyParameters.refuseMistakenConditions(http);
+        return EntityTags.condition(
+                RequestHeaders.single(http.request(), "If-Match"),
+                RequestHeaders.single(http.request(), "If-None-Match"));
+    }
+}

@@ -1,0 +1,60 @@
+package io.groupmembership.node.watch;
+
+import io.groupmembership.node.http.ProblemResponses;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
+
+/** The response of one watcher of keys. Any thread may call it; the work happens on the request's event loop. */
+final class KeyStream {
+    private final RoutingContext http;
+    private final Context context;
+    private boolean writing;
+
+    KeyStream(RoutingContext http, Context context) {
+        this.http = http;
+        this.context = context;
+    }
+
+    /** @param done runs when the socket has taken the bytes, or has failed */
+    void write(Buffer bytes, Runnable done) {
+        context.runOnContext(_ -> {
+            HttpServerResponse response = http.response();
+            if (response.closed() || response.ended()) {
+                done.run();
+                return;
+            }
+            Watcher.startEvents(response);
+            writing = true;
+            response.write(bytes).onComplete(_ -> {
+                writing = false;
+                done.run();
+            });
+        });
+    }
+
+    /** Ends the stream and its connection, or answers with the reason if the stream has not begun. */
+    void end(Throwable reason) {
+        context.runOnContext(_ -> {
+            HttpServerResponse response = http.response();
+            if (response.closed() || response.ended()) {
+                return;
+            }
+            if (writing) {
+                // a regular close would keep the unsent bytes until the client reads them
+                var _ = ((ConnectionBase) http.request().connection())
+                        .channelHandlerContext()
+                        .close();
+                return;
+            }
+            Watcher.closeConnectionAfterResponse(http);
+            if (response.headWritten()) {
+                response.end();
+            } else {
+                ProblemResponses.send(http, reason);
+            }
+        });
+    }
+}

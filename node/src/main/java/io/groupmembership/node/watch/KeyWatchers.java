@@ -1,0 +1,268 @@
+package io.groupmembership.node.watch;
+
+import io.groupmembership.membership.KeyChange;
+import io.groupmembership.membership.KeyPosition;
+import io.groupmembership.membership.state.KeyCursor;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.raft.replica.StateListener;
+import io.quarkus.runtime.StartupEvent;
+import io.vertx.core.buffer.Buffer;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jboss.logging.Logger;
+
+/**
+ * Serves all watchers of keys, on one thread. Nothing is queued for a watcher: its next events are read from the state
+ * when its socket has taken the previous ones. If the unsent events of all watchers reach a limit, those that do not
+ * read are disconnected.
+ *
+ * <p>Each watcher has at most one write under way, so their number bounds the thread's queue.
+ */
+@ApplicationScoped
+class KeyWatchers implements StateListener {
+    static final long MAX_UNSENT_BYTES = 32L * 1024 * 1024;
+
+    private static final int STEP_BYTES = 32 * 1024;
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration STALLED = Duration.ofSeconds(2);
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+    private static final Logger LOG = Logger.getLogger(KeyWatchers.class);
+
+    private final Replica replica;
+    private final WatchStats stats;
+    private final Shutdown shutdown;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("gm-key-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private volatile boolean watched;
+
+    private final Map<KeyStream, KeyWatcher> watchers = new HashMap<>();
+    private final KeyIndex<KeyWatcher> index = new KeyIndex<>();
+
+    /** Those that are behind and can take more, in the order of their turns. */
+    private final SequencedSet<KeyWatcher> ready = new LinkedHashSet<>();
+
+    /** Up to here, every change has marked its watchers as behind. */
+    private KeyPosition announced = KeyPosition.NONE;
+
+    private long unsentBytes;
+
+    private static final class KeyWatcher {
+        final KeyStream stream;
+        final boolean stale;
+        KeyCursor cursor;
+
+        /** If false, none of its keys has changed between its cursor and {@code announced}. */
+        boolean behind = true;
+
+        /** Whether it waits for its barrier, or for its socket. */
+        boolean waiting = true;
+
+        boolean greeted;
+        int unsentBytes;
+        long sentNanos;
+
+        KeyWatcher(KeyStream stream, boolean stale, KeyCursor cursor) {
+            this.stream = stream;
+            this.stale = stale;
+            this.cursor = cursor;
+        }
+    }
+
+    private record Encoded(Buffer bytes, int events, boolean reset, KeyCursor next, boolean more) {}
+
+    /** @param keys empty if the history no longer has all changes */
+    private record Changed(Optional<Set<String>> keys, KeyPosition upTo) {}
+
+    KeyWatchers(Replica replica, WatchStats stats, Shutdown shutdown) {
+        this.replica = replica;
+        this.stats = stats;
+        this.shutdown = shutdown;
+    }
+
+    void start(@Observes StartupEvent event) {
+        replica.addListener(this);
+        shutdown.onBegin(() -> run(() -> all().forEach(watcher -> end(watcher, Problems.shuttingDown()))));
+        var _ = thread.scheduleWithFixedDelay(
+                () -> runHere(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    // ---- from any thread
+
+    /** Takes over a place in {@link WatchStats}. Nothing is sent before {@link #begin}. */
+    void add(KeyStream stream, KeyCursor cursor, boolean stale) {
+        run(() -> {
+            KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);
+            watchers.put(stream, watcher);
+            index.add(cursor.selection(), watcher);
+            watched = true;
+        });
+    }
+
+    void begin(KeyStream stream) {
+        run(() -> find(stream).ifPresent(this::sent));
+    }
+
+    /** Ends a stream, or forgets one whose connection is closed. */
+    void end(KeyStream stream, Throwable reason) {
+        run(() -> find(stream).ifPresent(watcher -> end(watcher, reason)));
+    }
+
+    /** Ends the streams that need a majority. */
+    void cutOff() {
+        run(() -> all().stream()
+                .filter(watcher -> !watcher.stale)
+                .forEach(watcher -> end(watcher, MajorityCheck.refusal())));
+    }
+
+    @Override
+    public void applied(long logIndex) {
+        wake();
+    }
+
+    @Override
+    public void replaced(MembershipState state) {
+        wake();
+    }
+
+    private void wake() {
+        if (watched && woken.compareAndSet(false, true)) {
+            run(this::announce);
+        }
+    }
+
+    private void run(Runnable task) {
+        thread.execute(() -> runHere(task));
+    }
+
+    // ---- on its own thread
+
+    private void runHere(Runnable task) {
+        try {
+            task.run();
+            serve();
+        } catch (RuntimeException e) {
+            LOG.error("can't serve the watchers of keys: ending their streams", e);
+            all().forEach(watcher -> end(watcher, e));
+        }
+    }
+
+    private void announce() {
+        woken.set(false);
+        Changed changed = replica.read(state -> new Changed(
+                state.keyChangesAfter(announced)
+                        .map(changes -> changes.stream().map(KeyChange::key).collect(Collectors.toSet())),
+                state.keyPosition()));
+        changed.keys.ifPresentOrElse(
+                keys -> keys.forEach(key -> index.forEachOf(key, this::fallBehind)),
+                () -> watchers.values().forEach(this::fallBehind));
+        announced = changed.upTo;
+    }
+
+    private void fallBehind(KeyWatcher watcher) {
+        if (!watcher.behind) {
+            watcher.cursor = watcher.cursor.skipTo(announced);
+            watcher.behind = true;
+            if (!watcher.waiting) {
+                ready.add(watcher);
+            }
+        }
+    }
+
+    private void serve() {
+        // watchers of the same keys usually have equal cursors
+        Map<KeyCursor, Encoded> shared = new HashMap<>();
+        while (!ready.isEmpty() && unsentBytes < MAX_UNSENT_BYTES) {
+            KeyWatcher watcher = ready.removeFirst();
+            Encoded step = shared.computeIfAbsent(watcher.cursor, this::step);
+            if (step.reset && !watcher.cursor.position().equals(KeyPosition.NONE)) {
+                stats.countReset();
+            }
+            stats.countEvents(step.events);
+            watcher.cursor = step.next;
+            watcher.behind = step.more;
+            if (step.events > 0 || !watcher.greeted) {
+                send(watcher, step.bytes);
+            }
+        }
+    }
+
+    private Encoded step(KeyCursor cursor) {
+        KeyCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
+        List<KeyCursor.Event> events = step.events();
+        boolean reset = !events.isEmpty() && events.getFirst() instanceof KeyCursor.Event.Reset;
+        return new Encoded(KeyEvents.encode(events), events.size(), reset, step.next(), step.more());
+    }
+
+    private void send(KeyWatcher watcher, Buffer bytes) {
+        watcher.greeted = true;
+        watcher.waiting = true;
+        watcher.sentNanos = System.nanoTime();
+        watcher.unsentBytes = bytes.length();
+        unsentBytes += bytes.length();
+        watcher.stream.write(bytes, () -> run(() -> find(watcher.stream).ifPresent(this::sent)));
+    }
+
+    private void sent(KeyWatcher watcher) {
+        unsentBytes -= watcher.unsentBytes;
+        watcher.unsentBytes = 0;
+        watcher.waiting = false;
+        if (watcher.behind) {
+            ready.add(watcher);
+        }
+    }
+
+    private void tick() {
+        long nowNanos = System.nanoTime();
+        boolean full = unsentBytes >= MAX_UNSENT_BYTES;
+        for (KeyWatcher watcher : all()) {
+            long quietNanos = nowNanos - watcher.sentNanos;
+            if (full && watcher.unsentBytes > 0 && quietNanos > STALLED.toNanos()) {
+                end(watcher, Problems.overloaded("this client does not read its stream"));
+            } else if (!watcher.waiting && !watcher.behind && quietNanos > KEEP_ALIVE.toNanos()) {
+                watcher.cursor = watcher.cursor.skipTo(announced);
+                send(watcher, KeyEvents.keepAlive(watcher.cursor));
+            }
+        }
+    }
+
+    private void end(KeyWatcher watcher, Throwable reason) {
+        watchers.remove(watcher.stream);
+        index.remove(watcher.cursor.selection(), watcher);
+        ready.remove(watcher);
+        unsentBytes -= watcher.unsentBytes;
+        watched = !watchers.isEmpty();
+        stats.leave();
+        watcher.stream.end(reason);
+    }
+
+    private Optional<KeyWatcher> find(KeyStream stream) {
+        return Optional.ofNullable(watchers.get(stream));
+    }
+
+    private List<KeyWatcher> all() {
+        return List.copyOf(watchers.values());
+    }
+
+    @PreDestroy
+    void stop() {
+        thread.shutdownNow();
+    }
+}
