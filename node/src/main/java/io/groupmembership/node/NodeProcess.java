@@ -89,7 +89,7 @@ public class NodeProcess {
                         timing.nodeLeaseMillis()));
         String nodeId = identity.self().nodeId();
         LeaderLoop leading = new LeaderLoop(raft, self(), timing, CLOCK::nanos);
-        PeerMessenger talking = new PeerMessenger(nodeId, new SecureRandom().nextLong(), raft, leading, missed);
+        PeerMessenger talking = new PeerMessenger(nodeId, new SecureRandom().nextLong(), timing, raft, leading, missed);
         leaderDuty = leading;
         talk = talking;
         raft.onMessage(talking::hear);

@@ -34,11 +34,9 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private static final int WAITING = 4_096;
     private static final int ITEMS = 1_000;
 
-    /** Every valid setting has a shorter one. */
-    private static final Duration LONGEST_TICK = Duration.ofMillis(ClusterTiming.NODE_LEASE_MILLIS);
-
     private final String nodeId;
     private final long bootId;
+    private final Duration tick;
     private final RaftNode raft;
     private final LeaderLoop leaderDuty;
     private final MissedHeartbeats missed;
@@ -46,10 +44,17 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private volatile @Nullable FailureDetector detector;
 
     /** @param bootId a random number of this process */
-    public PeerMessenger(String nodeId, long bootId, RaftNode raft, LeaderLoop leaderDuty, MissedHeartbeats missed) {
+    public PeerMessenger(
+            String nodeId,
+            long bootId,
+            ClusterTiming timing,
+            RaftNode raft,
+            LeaderLoop leaderDuty,
+            MissedHeartbeats missed) {
         this.missed = missed;
         this.nodeId = nodeId;
         this.bootId = bootId;
+        this.tick = Duration.ofMillis(timing.tickMillis());
         this.raft = raft;
         this.leaderDuty = leaderDuty;
         this.sender = new ThreadPoolExecutor(
@@ -111,7 +116,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     @Override
     public void beat(long nonce, Map<GroupKey, Integer> missing) {
         sender.execute(() -> {
-            raft.turned(Part.MONITOR, LONGEST_TICK);
+            raft.turned(Part.MONITOR, tick);
             raft.tellLeader(new PeerMessage.Report(
                     new Command.Beat(nodeId, bootId, nonce, raft.read(MembershipState::appliedIndex)), missing));
         });

@@ -247,7 +247,7 @@ class DetectionOnThreeNodesTest {
             leaderDuty = new LeaderLoop(raft, self, TIMING, System::nanoTime);
             // numbers of another range on each node
             nonces.set(Integer.toUnsignedLong(nodeId.hashCode()) << 20);
-            talk = new PeerMessenger(nodeId, nodeId.hashCode(), raft, leaderDuty, new MissedHeartbeats());
+            talk = new PeerMessenger(nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, new MissedHeartbeats());
             talk.setDetector(detector);
         }
 

@@ -25,11 +25,8 @@ public enum Part {
         return reason;
     }
 
-    /**
-     * Whether the whole cluster stops if this part of the leader does. A leader with a stuck monitor declares itself
-     * down like any other node, and a missing majority is not the leader's fault.
-     */
-    boolean stopsTheCluster() {
-        return this != MONITOR && this != MAJORITY;
+    /** Whether a stall of this part is the node's own fault, so that another node would lead better. */
+    boolean isOwn() {
+        return this != MAJORITY;
     }
 }

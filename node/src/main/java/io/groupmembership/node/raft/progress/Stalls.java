@@ -13,10 +13,12 @@ import java.util.Optional;
  * <ol>
  *   <li>A part is stalled while it has work and its counter stands still. An idle part is never stalled. Only time in
  *       which the node was looked at counts, so a pause of the whole process is no stall.
- *   <li>A node is unfit to lead if a part that the cluster needs has been stalled for two seconds.
+ *   <li>A node is unfit to lead if one of its own parts has been stalled for two seconds.
  *   <li>An unfit leader gives way if the others can do better: the stall has lasted ten times as long as a majority
  *       without the leader needs to store an entry. If all disks are slow, an election would only make things worse: a
  *       vote needs several writes, so it might never end.
+ *   <li>A node with a stuck monitor can still commit, so it is better than no leader. After five seconds without a
+ *       leader, that stall no longer makes it unfit. Otherwise a bug that sticks all monitors would stop all writes.
  * </ol>
  */
 final class Stalls {
@@ -27,6 +29,9 @@ final class Stalls {
 
     /** Longer, because a node that is not ready gets no requests: that must not happen to all nodes on slow disks. */
     static final Duration UNHEALTHY = Duration.ofSeconds(5);
+
+    /** Several elections, so that every other node has had its chance. */
+    static final Duration LAST_RESORT = Duration.ofSeconds(5);
 
     private static final int SLOWER_THAN_OTHERS = 10;
     private static final long LONGEST_STEP_NANOS = 3 * PERIOD.toNanos();
@@ -49,6 +54,11 @@ final class Stalls {
     /** How long the others took for the previous timed entry. */
     private long othersNanos;
 
+    private long leaderlessNanos;
+
+    /** Whether this node may lead until its monitor's present stall ends. */
+    private boolean lastResort;
+
     Stalls(long nowNanos) {
         lookedNanos = nowNanos;
     }
@@ -64,6 +74,12 @@ final class Stalls {
         Counter counter = counters.computeIfAbsent(part, _ -> new Counter());
         counter.stalledNanos = hasWork && done == counter.value ? counter.stalledNanos + stepNanos : 0;
         counter.value = done;
+    }
+
+    /** Call this after the parts. */
+    void sawLeader(boolean known) {
+        leaderlessNanos = known ? 0 : leaderlessNanos + stepNanos;
+        lastResort = stalledNanos(Part.MONITOR) > 0 && (lastResort || leaderlessNanos >= LAST_RESORT.toNanos());
     }
 
     /**
@@ -97,7 +113,8 @@ final class Stalls {
     /** The part that makes this node unfit to lead. */
     Optional<Part> unfit() {
         return counters.keySet().stream()
-                .filter(part -> part.stopsTheCluster() && stalledNanos(part) >= UNFIT.toNanos())
+                .filter(part -> part.isOwn() && stalledNanos(part) >= UNFIT.toNanos())
+                .filter(part -> !(part == Part.MONITOR && lastResort))
                 .findFirst();
     }
 

@@ -70,6 +70,7 @@ public final class Watchdog implements AutoCloseable {
         stalls.saw(Part.MAJORITY, committed, flushed > committed);
         stalls.saw(Part.STATE_MACHINE, applied, committed > applied);
         dueNanos.forEach((loop, due) -> stalls.saw(loop, due, nowNanos - due > 0));
+        stalls.sawLeader(division.getInfo().getLeaderId() != null);
         fitToLead = stalls.unfit().isEmpty();
         report(stalls.unhealthy());
 

@@ -110,6 +110,41 @@ class StallsTest {
         assertThat(stalls.unfit()).isEmpty();
     }
 
+    /** Looks at a stalled part from one time until another. */
+    private void stall(Part part, long fromMillis, long untilMillis, boolean leaderKnown) {
+        for (long millis = fromMillis; millis < untilMillis; millis += LOOK_MILLIS) {
+            lookAt(millis, part, 7, true);
+            stalls.sawLeader(leaderKnown);
+        }
+    }
+
+    @Test
+    void aNodeWithAStuckMonitorLeadsOnlyIfNoOtherIsElected() {
+        stall(Part.MONITOR, 0, 60_000, true);
+        stall(Part.MONITOR, 60_000, 64_000, false);
+        stall(Part.MONITOR, 64_000, 65_000, true);
+        stall(Part.MONITOR, 65_000, 69_000, false);
+        assertThat(stalls.unfit()).contains(Part.MONITOR);
+
+        stall(Part.MONITOR, 69_000, 70_000, false);
+        stall(Part.MONITOR, 70_000, 80_000, true);
+        assertThat(stalls.unfit()).isEmpty();
+        assertThat(stalls.unhealthy()).isPresent();
+
+        lookAt(80_000, Part.MONITOR, 7, false);
+        stalls.sawLeader(true);
+        stall(Part.MONITOR, 80_100, 83_000, true);
+        assertThat(stalls.unfit()).as("in its next stall").contains(Part.MONITOR);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DISK", "STATE_MACHINE", "LEADER_LOOP"})
+    void anyOtherStallKeepsANodeFromLeadingEvenIfNobodyLeads(Part part) {
+        stall(part, 0, 60_000, false);
+
+        assertThat(stalls.unfit()).contains(part);
+    }
+
     @ParameterizedTest
     @EnumSource
     void aStalledPartIsNamedUntilItMakesProgress(Part part) {
@@ -117,7 +152,7 @@ class StallsTest {
             lookAt(millis, part, 7, true);
         }
         assertThat(stalls.unhealthy()).contains(new RaftState.Stall(part.word(), 6_000, part.reason()));
-        assertThat(stalls.unfit().isPresent()).isEqualTo(part != Part.MONITOR && part != Part.MAJORITY);
+        assertThat(stalls.unfit().isPresent()).isEqualTo(part != Part.MAJORITY);
 
         lookAt(6_100, part, 8, true);
 

@@ -69,6 +69,12 @@ final class ProcessCluster implements Nodes, Started.Part {
         return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
+    /** Makes a cluster with the default times, whose nodes accept a {@link Debugger}. */
+    static ProcessCluster debugged(Path directory) throws IOException {
+        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH).with("-Xmx192m", "-XX:TieredStopAtLevel=1", Debugger.OPTION);
+        return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+    }
+
     /** Makes a cluster whose nodes run on this java program. */
     static ProcessCluster ofJava(Path java, Path directory) throws IOException {
         NodeLaunch usual = NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new));
@@ -180,7 +186,7 @@ final class ProcessCluster implements Nodes, Started.Part {
         paused.remove(pid(nodeId));
     }
 
-    private long pid(String nodeId) {
+    long pid(String nodeId) {
         return Objects.requireNonNull(local.pids().get(nodeId), () -> nodeId + " does not run");
     }
 

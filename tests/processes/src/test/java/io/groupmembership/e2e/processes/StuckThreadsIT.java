@@ -1,0 +1,168 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.NodeApi;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A debugger holds one thread of a node, while the rest of its process goes on. */
+@ExtendWith(Started.class)
+@Tag("long")
+class StuckThreadsIT {
+    private static final String MONITOR = "io.groupmembership.node.monitor.HeartbeatDetector";
+    private static final String READY = "/q/health/ready";
+    private static final String GROUP = "stuck";
+
+    /** Longer than a lease of the default policy. */
+    private static final Duration PAST_A_LEASE = Duration.ofSeconds(17);
+
+    @TempDir
+    Path directory;
+
+    private final List<AgentProcess> agents = new ArrayList<>();
+    private ProcessCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = ProcessCluster.debugged(directory).startAll();
+    }
+
+    @AfterEach
+    void end() {
+        agents.forEach(AgentProcess::end);
+        cluster.end();
+    }
+
+    /** The state machine is held with the lock of the state. */
+    @ParameterizedTest
+    @CsvSource({
+        "monitor, " + MONITOR + ", pass",
+        "leader-loop, io.groupmembership.node.detection.LeaderLoop, turn",
+        "state-machine, io.groupmembership.membership.state.MembershipState, apply"
+    })
+    void aLeaderWithAStuckThreadGivesWayAndIsNotElectedAndNobodyIsFenced(String part, String className, String method)
+            throws Exception {
+        String stuck = cluster.leader();
+        joinUntilOneIsMonitoredBy(stuck);
+        // the agents' starts may have caused an election
+        gm("nodes", "transfer", stuck, "--admin", admin(stuck));
+        assertThat(cluster.leader()).isEqualTo(stuck);
+        NodeApi other = cluster.api(cluster.otherThan(stuck));
+
+        try (Debugger debugger = new Debugger(cluster.pid(stuck))) {
+            debugger.holdAt(className, method);
+            long beginNanos = System.nanoTime();
+
+            await("another leader")
+                    .atMost(Nodes.LIMIT)
+                    .until(() -> !List.of("", stuck).contains(leaderAt(other)));
+            write(other);
+            System.out.println("with a stuck " + part + ", another leader wrote after "
+                    + since(beginNanos).toMillis() + " ms");
+
+            await("the stall").atMost(Nodes.LIMIT).until(() -> stallOf(stuck).equals(part));
+            NodeApi.Answer ready = cluster.api(stuck).get(READY);
+            assertThat(ready.status()).isEqualTo(503);
+            assertThat(ready.text()).contains("stalled");
+            await("it knows the leader")
+                    .atMost(Nodes.LIMIT)
+                    .until(() -> cluster.api(stuck)
+                            .get(READY)
+                            .json()
+                            .findValue("caughtUp")
+                            .asBoolean());
+
+            GmRun transfer = gm("nodes", "transfer", stuck, "--admin", admin(cluster.leader()), "--timeout", "2s");
+            assertThat(transfer.status()).as("%s", transfer).isNotZero();
+            write(other);
+
+            await().atMost(Nodes.LIMIT).until(() -> since(beginNanos).compareTo(PAST_A_LEASE) > 0);
+            assertThat(cluster.leader()).isNotEqualTo(stuck);
+        }
+
+        await("it is ready again").atMost(Nodes.LIMIT).until(() -> cluster.isReady(stuck));
+        for (AgentProcess agent : agents) {
+            assertThat(agent.output()).doesNotContain("fenced", "removed");
+        }
+    }
+
+    @Test
+    void writesGoOnIfTheMonitorsOfAllNodesAreStuck() throws Exception {
+        try (Debugger first = new Debugger(cluster.pid("node-1"));
+                Debugger second = new Debugger(cluster.pid("node-2"));
+                Debugger third = new Debugger(cluster.pid("node-3"))) {
+            List.of(first, second, third).forEach(debugger -> debugger.holdAt(MONITOR, "pass"));
+            for (String nodeId : cluster.nodeIds()) {
+                await("the stall")
+                        .atMost(Nodes.LIMIT)
+                        .until(() -> stallOf(nodeId).equals("monitor"));
+            }
+
+            write(cluster.api("node-1"));
+        }
+    }
+
+    private void joinUntilOneIsMonitoredBy(String nodeId) throws IOException, InterruptedException {
+        NodeApi node = cluster.apis().getFirst();
+        await("all nodes are live")
+                .atMost(Nodes.LIMIT)
+                .until(() ->
+                        node.get("/v1/nodes").json().findValuesAsText("live").equals(List.of("true", "true", "true")));
+        Group group = new Group(cluster, GROUP);
+        while (agents.size() < 3 || !group.view().findValuesAsText("monitor").contains(nodeId)) {
+            assertThat(agents).hasSizeLessThan(30);
+            agents.add(AgentProcess.join(directory, cluster.urls(), GROUP, "m" + agents.size()));
+            agents.getLast().incarnation();
+        }
+    }
+
+    private GmRun gm(String... arguments) throws IOException, InterruptedException {
+        return GmRun.of(directory, Map.of(), arguments);
+    }
+
+    private String admin(String nodeId) {
+        return "127.0.0.1:" + cluster.place(nodeId).adminPort();
+    }
+
+    private static String leaderAt(NodeApi node) throws IOException, InterruptedException {
+        return raft(node).path("leader").asText("");
+    }
+
+    private String stallOf(String nodeId) throws IOException, InterruptedException {
+        return raft(cluster.api(nodeId)).at("/stall/part").asText();
+    }
+
+    private static JsonNode raft(NodeApi node) throws IOException, InterruptedException {
+        return node.get("/v1/raft").json();
+    }
+
+    private static void write(NodeApi node) {
+        await("a write")
+                .atMost(Nodes.LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() ->
+                        node.putText("/v1/namespaces/default/kv/stuck", "v").status() < 300);
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+}
