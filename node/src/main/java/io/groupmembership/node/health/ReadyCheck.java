@@ -1,14 +1,17 @@
 package io.groupmembership.node.health;
 
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.RaftState;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
@@ -31,26 +34,23 @@ class ReadyCheck implements HealthCheck {
     public HealthCheckResponse call() {
         RaftStatus status = replica.status();
         RaftState.Stall stall = status.state().stall();
-        if (stall != null) {
-            // a stuck state machine may hold the lock of the state
-            return HealthCheckResponse.named("cluster")
-                    .down()
-                    .withData("role", status.state().role())
-                    .withData("leader", status.leaderNodeId().orElse(""))
-                    .withData("caughtUp", false)
-                    .withData("live", false)
-                    .withData("formed", replica.servesClients())
-                    .withData("stalled", stall.reason())
-                    .build();
-        }
-        Optional<NodeRecord> known = replica.read(state -> state.node(nodeId));
-        return HealthCheckResponse.named("cluster")
-                .status(status.ready() && known.isPresent() && replica.servesClients())
+        Function<MembershipState, Optional<NodeRecord>> own = state -> state.node(nodeId);
+        // a stuck state machine may hold the lock of the state
+        Optional<NodeRecord> known =
+                stall == null ? replica.read(own) : replica.readAtOnce(own).flatMap(Function.identity());
+        HealthCheckResponseBuilder answer = HealthCheckResponse.named("cluster")
+                .status(stall == null && status.ready() && known.isPresent() && replica.servesClients())
                 .withData("role", status.state().role())
                 .withData("leader", status.leaderNodeId().orElse(""))
                 .withData("caughtUp", status.ready())
-                .withData("live", known.map(NodeRecord::live).orElse(false))
-                .withData("formed", replica.servesClients())
-                .build();
+                .withData("formed", replica.servesClients());
+        if (stall != null) {
+            answer.withData("stalled", stall.reason());
+        }
+        // during a stall, a missing record may only be locked
+        if (stall == null || known.isPresent()) {
+            answer.withData("live", known.filter(NodeRecord::live).isPresent());
+        }
+        return answer.build();
     }
 }
