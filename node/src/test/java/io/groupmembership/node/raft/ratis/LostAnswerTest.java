@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -27,6 +29,22 @@ class LostAnswerTest {
     @AfterEach
     void removeTheFault() {
         CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+    }
+
+    /** The tenths of a second at which entry 7 is sent again. */
+    private static List<Long> repeats(long stored, boolean nothingFollows) {
+        LostAnswer answer = new LostAnswer();
+        return LongStream.range(0, 15)
+                .filter(tenth -> answer.needsRepeat(7, stored, nothingFollows, tenth * 100_000_000))
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void anEntryIsRepeatedOnlyWhileItIsUnconfirmedAndNothingFollows() {
+        assertThat(repeats(6, true)).containsExactly(6L, 13L);
+        assertThat(repeats(7, true)).isEmpty();
+        assertThat(repeats(6, false)).isEmpty();
     }
 
     /** A new leader appends nothing until its first entry is committed, so no later answer would make up for it. */

@@ -1,0 +1,219 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a leader's entries to one follower, and tells it of a commit at once.
+ *
+ * <p>In Ratis 3.3.0, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
+ * a follower would therefore see a change, and serve a read, up to half an election timeout late. (Ratis's appenders do
+ * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
+ * busy is lost.) Commits without {@link CommitUrgency} wait a few milliseconds for the next entry.
+ *
+ * <p>It also carries out what {@link FollowerSilence} and {@link LostAnswer} decide.
+ */
+final class PatchedAppender extends GrpcLogAppender {
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+
+    /** The longest that an entry waits for the answer to earlier ones: other nodes may be far away. */
+    private static final long GATHERING_MILLIS = 5;
+
+    /** How long after an entry was sent the news of its commit may wait for the next one. */
+    private static final long QUIET_MILLIS = 5;
+
+    private final AtomicLong snapshotParts = new AtomicLong();
+    private final LostAnswer lostAnswer = new LostAnswer();
+    private final AwaitForSignal signal;
+    private final CommitUrgency urgency;
+    /** Only the appender's thread changes this. It looks for work once more after it has cleared it. */
+    private volatile boolean quiet;
+    /** Used by the appender's thread only. */
+    private long lastCommitSent = -1;
+
+    PatchedAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+        super(server, state, follower);
+        signal = new RememberedSignal(follower.getName());
+        urgency = TransportHooks.of(server).urgency();
+    }
+
+    @Override
+    public void run() throws IOException {
+        Runnable wake = signal::signal;
+        urgency.addListener(wake);
+        Thread reconnecting = Thread.startVirtualThread(this::reconnectWhileSilent);
+        try {
+            super.run();
+        } catch (IOException | RuntimeException e) {
+            if (!isRunning()) {
+                throw e;
+            }
+            FailedAppender.replace(this, e);
+        } finally {
+            reconnecting.interrupt();
+            urgency.removeListener(wake);
+        }
+    }
+
+    /** Ratis calls this for each entry, answer and commit. */
+    @Override
+    public void notifyLogAppender() {
+        if (!isQuiet() || shouldSendAppendEntries()) {
+            signal.signal();
+        }
+    }
+
+    private boolean isQuiet() {
+        return quiet && !urgency.isUrgent(System.nanoTime());
+    }
+
+    private PeerRpc peers() {
+        return (PeerRpc) getServer().getRaftServer().getServerRpc();
+    }
+
+    /** The super constructor calls this too. */
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return peers().grpc();
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    /**
+     * Creates an empty request for each new commit index, if the follower is missing nothing else. Creates none if
+     * a pending entry will bring a later commit index, or while entries are gathered.
+     */
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        repeatIfLost();
+        if (!heartbeat && gatheringMillis() > 0) {
+            return null;
+        }
+        if (heartbeat || shouldSendAppendEntries()) {
+            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+            if (request != null && request.getEntriesCount() > 0) {
+                quiet = !urgency.isUrgent(System.nanoTime());
+            }
+            return request;
+        }
+        long commitIndex = getRaftLog().getLastCommittedIndex();
+        if (commitIndex == lastCommitSent || isQuiet() || hasUncommitted() || hasPendingDataRequests()) {
+            return null;
+        }
+        lastCommitSent = commitIndex;
+        return super.newAppendEntriesRequest(callId, true);
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        long gathering = gatheringMillis();
+        long millis = gathering > 0 ? gathering : super.getWaitTimeMs();
+        if (!quiet) {
+            return millis;
+        }
+        long left = QUIET_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
+        quiet = left > 0;
+        return Math.min(millis, left);
+    }
+
+    /**
+     * How much longer to gather entries; the follower's answer ends it too. Each request costs both nodes dozens of
+     * thread switches, however many entries it has.
+     */
+    private long gatheringMillis() {
+        return hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0
+                ? GATHERING_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs()
+                : 0;
+    }
+
+    /**
+     * Replaces dead connections. Nothing else would notice them, because a leader can work without one of its
+     * followers. This needs its own thread, because a full connection blocks the appender without a limit.
+     */
+    private void reconnectWhileSilent() {
+        FollowerSilence silence = new FollowerSilence(System.nanoTime());
+        try {
+            while (isRunning()) {
+                long stored = getFollower().getMatchIndex();
+                if (silence.needsNewConnections(
+                        Duration.ofMillis(getFollower().getLastRpcResponseTime().elapsedTimeMs()),
+                        stored + snapshotParts.get(),
+                        stored < getRaftLog().getFlushIndex(),
+                        System.nanoTime())) {
+                    peers().reconnect(getFollowerId());
+                }
+                Thread.sleep(BETWEEN_LOOKS);
+            }
+        } catch (InterruptedException _) {
+            // the appender has ended
+        }
+    }
+
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String id, SnapshotInfo snapshot) {
+        return Iterables.transform(super.newInstallSnapshotRequests(id, snapshot), part -> {
+            snapshotParts.incrementAndGet();
+            return part;
+        });
+    }
+
+    private void repeatIfLost() {
+        long sent = getFollower().getNextIndex() - 1;
+        boolean nothingFollows = !hasPendingDataRequests() && !hasAppendEntries();
+        if (lostAnswer.needsRepeat(sent, getFollower().getMatchIndex(), nothingFollows, System.nanoTime())) {
+            getFollower().decreaseNextIndex(sent);
+        }
+    }
+
+    private boolean hasUncommitted() {
+        TermIndex last = getRaftLog().getLastEntryTermIndex();
+        return last != null && last.getIndex() > getRaftLog().getLastCommittedIndex();
+    }
+
+    /** A signal that is kept until the waiting thread takes it. Only one thread may wait. */
+    private static final class RememberedSignal extends AwaitForSignal {
+        private final Semaphore given = new Semaphore(0);
+
+        private RememberedSignal(Object name) {
+            super(name);
+        }
+
+        @Override
+        public void await() throws InterruptedException {
+            given.acquire();
+            var _ = given.drainPermits();
+        }
+
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            boolean woken = given.tryAcquire(time, unit);
+            var _ = given.drainPermits();
+            return woken;
+        }
+
+        @Override
+        public void signal() {
+            given.release();
+        }
+    }
+}
