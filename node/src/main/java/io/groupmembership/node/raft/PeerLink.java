@@ -111,7 +111,8 @@ final class PeerLink {
         } catch (RuntimeException e) {
             sent = CompletableFuture.failedFuture(e);
         }
-        var _ = sent.orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((reply, failure) -> {
+        var _ = sent.thenRun(() -> reconnection.answered(peer));
+        var _ = sent.copy().orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((reply, failure) -> {
             count.decrementAndGet();
             if (failure != null) {
                 LOG.debug("a message did not reach {}", peer, failure);

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,8 @@ public final class SilencingRelay implements AutoCloseable {
 
     /** The connections up to this number are silent. */
     private volatile int lastSilent;
+
+    private volatile Duration answerDelay = Duration.ZERO;
 
     private SilencingRelay(int serverPort) throws IOException {
         this.serverPort = serverPort;
@@ -51,6 +54,11 @@ public final class SilencingRelay implements AutoCloseable {
         lastSilent = Integer.MAX_VALUE;
     }
 
+    /** Holds everything that the server sends for at least this long. */
+    public void delayAnswers(Duration delay) {
+        answerDelay = delay;
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -59,24 +67,27 @@ public final class SilencingRelay implements AutoCloseable {
                 int number = accepted.incrementAndGet();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
                 sockets.add(server);
-                Thread.ofVirtual().start(() -> copy(number, client, server));
-                Thread.ofVirtual().start(() -> copy(number, server, client));
+                Thread.ofVirtual().start(() -> copy(number, client, server, false));
+                Thread.ofVirtual().start(() -> copy(number, server, client, true));
             }
         } catch (IOException e) {
             // the relay or the server was closed
         }
     }
 
-    private void copy(int number, Socket from, Socket to) {
+    private void copy(int number, Socket from, Socket to, boolean answers) {
         byte[] bytes = new byte[16 * 1024];
         try {
             InputStream in = from.getInputStream();
             for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
+                if (answers) {
+                    Thread.sleep(answerDelay);
+                }
                 if (number > lastSilent) {
                     to.getOutputStream().write(bytes, 0, read);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             // the same as the end of the stream
         }
         if (number > lastSilent) {

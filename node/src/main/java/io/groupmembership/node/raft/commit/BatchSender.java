@@ -88,6 +88,9 @@ public final class BatchSender implements AutoCloseable {
     }
 
     private void attempt(Message batch, BooleanSupplier wanted, CompletableFuture<Reply> reply) {
+        if (reply.isDone()) {
+            return;
+        }
         if (!wanted.getAsBoolean()) {
             reply.completeExceptionally(new UnavailableException("no answer from the leader in time", true));
             return;
@@ -101,11 +104,18 @@ public final class BatchSender implements AutoCloseable {
         long callId = CallId.getAndIncrement();
         long sentNanos = System.nanoTime();
         CompletableFuture<RaftClientReply> sent = sendTo(leader, callId, batch);
-        underWay.put(callId, new Attempt(leader, sent));
-        var _ = sent.orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((answer, failure) -> {
+        // a late answer counts too: if commits are slow, the answer to the next attempt is just as late
+        var _ = sent.thenAccept(answer -> {
+            reconnection.answered(leader);
+            if (answer.isSuccess()) {
+                reply.complete(new Reply(answer.getMessage().getContent(), answer.getLogIndex()));
+            }
+        });
+        CompletableFuture<RaftClientReply> inTime = sent.copy();
+        underWay.put(callId, new Attempt(leader, inTime));
+        var _ = inTime.orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((answer, failure) -> {
             underWay.remove(callId);
             if (failure == null && answer.isSuccess()) {
-                reply.complete(new Reply(answer.getMessage().getContent(), answer.getLogIndex()));
                 return;
             }
             if (failure != null) {

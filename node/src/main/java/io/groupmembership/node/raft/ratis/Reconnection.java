@@ -1,41 +1,46 @@
 package io.groupmembership.node.raft.ratis;
 
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 
 /**
- * Replaces a client's connection after a failure. The client itself waits longer after each failure, so it would notice
- * late that a node is back. Failures of requests that were sent before the newest connection was opened are ignored,
- * because they may only report the end of the old one.
+ * Replaces a client's connections when {@link ConnectionLife} says so. The client itself waits longer after each failure,
+ * so it would notice late that a node is back.
  */
 public final class Reconnection {
-    /** Until the old connection is closed, requests may still use it. */
-    private static final long CLOSING_NANOS = 300_000_000;
-
     private final RaftClient client;
-    private final Map<RaftPeerId, Long> renewedNanos = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, ConnectionLife> connections = new HashMap<>();
 
     public Reconnection(RaftClient client) {
         this.client = client;
     }
 
+    /** Records any answer, even a late one or a refusal. */
+    public synchronized void answered(RaftPeerId peer) {
+        long now = System.nanoTime();
+        connections.computeIfAbsent(peer, _ -> new ConnectionLife(now)).answered(now);
+    }
+
     /**
-     * Replaces the connection in the background.
+     * Replaces the connection in the background, if necessary.
      *
      * @param sentNanos when the failed request was sent, by {@link System#nanoTime}
      */
     public void failed(RaftPeerId peer, long sentNanos, Throwable cause) {
-        long now = System.nanoTime();
-        boolean[] renews = {false};
-        renewedNanos.compute(peer, (key, last) -> {
-            renews[0] = last == null || sentNanos - last > CLOSING_NANOS;
-            return renews[0] ? (Long) now : last;
-        });
-        if (renews[0]) {
+        if (needsNewConnection(peer, sentNanos, cause)) {
             // closing the old connection takes seconds if the other side is silent
             Thread.startVirtualThread(() -> client.getClientRpc().handleException(peer, cause, true));
         }
+    }
+
+    private synchronized boolean needsNewConnection(RaftPeerId peer, long sentNanos, Throwable cause) {
+        ConnectionLife connection = connections.computeIfAbsent(peer, _ -> new ConnectionLife(sentNanos));
+        long now = System.nanoTime();
+        boolean late = cause instanceof TimeoutException || cause instanceof TimeoutIOException;
+        return late ? connection.late(sentNanos, now) : connection.broken(sentNanos, now);
     }
 }

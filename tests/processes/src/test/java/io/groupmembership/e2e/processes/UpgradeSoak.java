@@ -38,7 +38,11 @@ class UpgradeSoak {
     private static final String READY = "/q/health/ready";
     private static final int JOINS_A_STEP = 100;
 
-    /** From a node's first answer until it has applied what the leader had committed. */
+    /**
+     * From a node's first answer until it has applied what the leader had committed. On an overloaded machine, a released
+     * node can miss this: whenever the answer to a beat takes over a second, it closes the connection that its barrier
+     * waits on. {@code SlowAnswersTest} shows that today's nodes don't.
+     */
     private static final Duration UNTIL_CAUGHT_UP = Duration.ofSeconds(10);
 
     /**
@@ -258,9 +262,12 @@ class UpgradeSoak {
                 .atMost(Nodes.LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> readiness(node), data -> data.has("caughtUp"));
+        long answeredNanos = System.nanoTime();
         await(nodeId + " has caught up")
                 .atMost(UNTIL_CAUGHT_UP)
                 .until(() -> readiness(node), data -> data.path("caughtUp").asBoolean());
+        System.out.println(nodeId + " caught up "
+                + Duration.ofNanos(System.nanoTime() - answeredNanos).toMillis() + " ms after its first answer");
         await(nodeId + " is ready or live")
                 .atMost(UNTIL_LIVE)
                 .until(() -> isReady(node) || readiness(node).path("live").asBoolean());
