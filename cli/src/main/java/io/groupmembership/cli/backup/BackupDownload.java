@@ -3,6 +3,7 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.http.Answer;
+import io.groupmembership.cli.http.ConnectionProblem;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.protocol.backup.BackupHeader;
@@ -76,7 +77,7 @@ final class BackupDownload extends BackupSource {
     }
 
     private CliFailure noAnswer(URI node, boolean reached, IOException e) {
-        Optional<String> problem = connector.problem(node, e);
+        Optional<String> problem = connector.problem(node, e).map(ConnectionProblem::words);
         if (problem.isPresent()) {
             return new CliFailure(ExitCode.ERROR, problem.get());
         }

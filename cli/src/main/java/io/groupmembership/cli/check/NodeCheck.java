@@ -44,7 +44,7 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
         try {
             var _ = read(ApiPath.NODES + "?consistency=stale", Nodes.class);
         } catch (CliFailure e) {
-            String advice = e.line().contains("certificate has expired")
+            String advice = e.kind() == CliFailure.Kind.CERTIFICATE_EXPIRED
                     ? RENEW
                     : "check whether it runs (gm status, systemctl status or kubectl get pods), and read its log";
             return new Outcome(
@@ -59,7 +59,7 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
 
     /** Without the general advice for a server that can't be reached, because the finding has its own. */
     private static String reason(CliFailure failure) {
-        return failure.line().startsWith("no node answers at") ? "it can't be reached" : failure.line();
+        return failure.kind() == CliFailure.Kind.UNREACHABLE ? "it can't be reached" : failure.line();
     }
 
     private <T> T read(String path, Class<T> type) {

@@ -62,7 +62,7 @@ public final class ApiClient {
     public Answer send(Request request) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         Answer temporary = null;
-        Optional<String> problem = Optional.empty();
+        Optional<ConnectionProblem> problem = Optional.empty();
         Optional<URI> unanswered = Optional.empty();
         while (true) {
             for (int i = 0; i < servers.size(); i++) {
@@ -97,9 +97,9 @@ public final class ApiClient {
         }
     }
 
-    private CliFailure noAnswer(Request request, Optional<String> problem, Optional<URI> unanswered) {
+    private CliFailure noAnswer(Request request, Optional<ConnectionProblem> problem, Optional<URI> unanswered) {
         String unknown = unanswered.isPresent() ? Refusal.unknownOutcome(request) : "";
-        return problem.map(why -> Refusal.notUnderstood(why + unknown))
+        return problem.map(why -> Refusal.notUnderstood(why, unknown))
                 .or(() -> unanswered.map(server -> Refusal.unanswered(server, unknown)))
                 .orElseGet(() -> Refusal.noServer(servers));
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.cli.http;
 
+import io.groupmembership.cli.CliFailure;
 import io.groupmembership.protocol.tls.HandshakeFailure;
 import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -7,15 +8,27 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateExpiredException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /** Explains why a connection to a running server failed, and what to do about it. */
-final class ConnectionProblem {
-    private ConnectionProblem() {}
+public record ConnectionProblem(CliFailure.Kind kind, String words) {
+    private static final int DEEPEST_CAUSE = 10;
 
     /** Empty if the server may just not be running. */
-    static Optional<String> of(URI server, Optional<TlsFiles> files, IOException failure) {
+    static Optional<ConnectionProblem> of(URI server, Optional<TlsFiles> files, IOException failure) {
+        boolean expired = false;
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
+            expired |= cause instanceof CertificateExpiredException;
+            cause = cause.getCause();
+        }
+        CliFailure.Kind kind = expired ? CliFailure.Kind.CERTIFICATE_EXPIRED : CliFailure.Kind.OTHER;
+        return explain(server, files, failure).map(words -> new ConnectionProblem(kind, words));
+    }
+
+    private static Optional<String> explain(URI server, Optional<TlsFiles> files, IOException failure) {
         boolean absent = failure instanceof ConnectException
                 || failure instanceof SocketTimeoutException
                 || failure instanceof UnknownHostException;

@@ -80,7 +80,7 @@ public final class Connector {
     }
 
     /** Why a connection failed; empty if the server just did not answer. */
-    public Optional<String> problem(URI server, IOException failure) {
+    public Optional<ConnectionProblem> problem(URI server, IOException failure) {
         return ConnectionProblem.of(server, files, failure);
     }
 

@@ -83,12 +83,14 @@ public final class FollowedStream {
                 failure = e.failure;
             } catch (IOException e) {
                 // not reached: try the next one
-                Optional<String> problem = connector.problem(server, e);
-                failure = problem.map(Refusal::notUnderstood).orElse(failure);
+                failure = connector
+                        .problem(server, e)
+                        .map(problem -> Refusal.notUnderstood(problem, ""))
+                        .orElse(failure);
             }
             boolean roundOver = (turn + 1) % servers.size() == 0;
             boolean outage = System.nanoTime() - servedNanos > outageLimit.toNanos();
-            if (!stopped && roundOver && (outage || (!everServed && !isTemporary(failure, unreachable)))) {
+            if (!stopped && roundOver && (outage || (!everServed && !isTemporary(failure)))) {
                 throw failure;
             }
             if (!stopped && roundOver) {
@@ -98,8 +100,8 @@ public final class FollowedStream {
     }
 
     /** False if no server could be reached, or if the connections failed: retrying at once would not help. */
-    private static boolean isTemporary(CliFailure failure, CliFailure unreachable) {
-        return failure != unreachable && failure.exitCode() == ExitCode.UNAVAILABLE;
+    private static boolean isTemporary(CliFailure failure) {
+        return failure.kind() != CliFailure.Kind.UNREACHABLE && failure.exitCode() == ExitCode.UNAVAILABLE;
     }
 
     /** Returns true when the stream has ended; throws if the server did not serve it. */

@@ -60,7 +60,8 @@ public final class Refusal {
         String advice = here
                 ? "is the cluster running? try: " + System.getProperty("gm.command", "./gm") + " up"
                 : "check that the nodes are running, and that their ports are open";
-        return new CliFailure(ExitCode.UNAVAILABLE, "no node answers at " + urls + ": " + advice);
+        return new CliFailure(
+                ExitCode.UNAVAILABLE, CliFailure.Kind.UNREACHABLE, "no node answers at " + urls + ": " + advice);
     }
 
     /** A server was reached and the request sent, but there was no response. */
@@ -77,8 +78,8 @@ public final class Refusal {
     }
 
     /** The server is running, but the connection to it fails. */
-    static CliFailure notUnderstood(String problem) {
-        return new CliFailure(ExitCode.ERROR, problem.replace('\n', ' '));
+    static CliFailure notUnderstood(ConnectionProblem problem, String unknownOutcome) {
+        return new CliFailure(ExitCode.ERROR, problem.kind(), (problem.words() + unknownOutcome).replace('\n', ' '));
     }
 
     /** @param outcome is appended to the message */

@@ -93,7 +93,7 @@ final class CheckCommandTest {
         GmRun run = GmRun.of("http://127.0.0.1:1", "check", "--timeout", "1s");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
-        assertThat(run.out()).startsWith("failed   http://127.0.0.1:1 does not answer: ");
+        assertThat(run.out()).startsWith("failed   http://127.0.0.1:1 does not answer: it can't be reached\n");
     }
 
     @Test

@@ -7,9 +7,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
+import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
+import io.groupmembership.cli.certs.CertificateSet;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -302,6 +305,22 @@ final class TlsConnectionTest {
     @Test
     void anUnreachableNodeIsReportedAsUnavailableOverTlsToo() {
         refused(getAt("https://127.0.0.1:1", "--ca", ca("own")), ExitCode.UNAVAILABLE, "no node answers");
+    }
+
+    @Test
+    void gmCheckAdvisesToRenewOnlyACertificateThatHasExpired() throws Exception {
+        CertificateRequest brief =
+                CertificateRequest.node("expired", List.of(), List.of("127.0.0.1"), Duration.ofMinutes(10));
+        new CertificateSet(temp.resolve("own"))
+                .issue("expired", brief, false, Instant.now().minus(Duration.ofMinutes(30)));
+        try (CannedServer expired = server("expired", ClientCertificates.ASKED, "TLSv1.3");
+                CannedServer valid = server()) {
+            assertThat(GmRun.of(expired.url(), "check", "--ca", ca("own")).out())
+                    .contains("has expired", "gm certs renew");
+            assertThat(GmRun.of(valid.url(), "check", "--ca", ca("other")).out())
+                    .contains("none of the CAs")
+                    .doesNotContain("gm certs renew");
+        }
     }
 
     @Test
