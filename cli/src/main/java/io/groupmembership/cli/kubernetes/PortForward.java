@@ -10,6 +10,9 @@ import java.util.function.IntPredicate;
 /**
  * A loopback port that leads to a ready pod of a Service while this process lives. kubectl chooses a pod when it starts,
  * and ends after the first connection that fails. Then it is started again on the same port, and chooses again.
+ *
+ * <p>kubectl does not notice a connection that dies silently, or a pod that hangs. So the port is probed, and kubectl is
+ * replaced after two probes in a row without an answer.
  */
 final class PortForward {
     /** For a pod that answers. */
@@ -20,12 +23,21 @@ final class PortForward {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(10);
+    private static final int MISSES = 2;
+
     private final Kubectl kubectl;
     private final String namespace;
     private final String service;
     private final int port;
+    private final Duration betweenProbes;
 
     PortForward(Kubectl kubectl, String namespace, String service, int port) {
+        this(kubectl, namespace, service, port, BETWEEN_PROBES);
+    }
+
+    PortForward(Kubectl kubectl, String namespace, String service, int port, Duration betweenProbes) {
+        this.betweenProbes = betweenProbes;
         this.kubectl = kubectl;
         this.namespace = namespace;
         this.service = service;
@@ -35,7 +47,7 @@ final class PortForward {
     /**
      * Returns the loopback port; throws {@link CliFailure} if kubectl can't forward it.
      *
-     * @param answers whether there is an answer at a loopback port
+     * @param answers whether there is an answer at a loopback port, within a few seconds
      */
     int open(IntPredicate answers) {
         long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
@@ -52,15 +64,16 @@ final class PortForward {
             throw new CliFailure(ExitCode.ERROR, "interrupted");
         }
         Process last = forwarded.process();
-        Thread.ofPlatform().daemon().name("port-forward-again").start(() -> keep(last, loopbackPort));
+        Thread.ofPlatform().daemon().name("port-forward-again").start(() -> keep(last, loopbackPort, answers));
         return loopbackPort;
     }
 
-    private void keep(Process first, int loopbackPort) {
+    private void keep(Process first, int loopbackPort, IntPredicate answers) {
         Process current = first;
         try {
             while (true) {
-                current.waitFor();
+                awaitEndOrSilence(current, loopbackPort, answers);
+                current.destroy();
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
                 try {
                     current = kubectl.forward(namespace, service, loopbackPort, port)
@@ -71,6 +84,14 @@ final class PortForward {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitEndOrSilence(Process process, int loopbackPort, IntPredicate answers)
+            throws InterruptedException {
+        int misses = 0;
+        while (misses < MISSES && !process.waitFor(betweenProbes)) {
+            misses = answers.test(loopbackPort) ? 0 : misses + 1;
         }
     }
 }

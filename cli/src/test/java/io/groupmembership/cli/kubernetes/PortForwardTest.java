@@ -8,10 +8,14 @@ import io.groupmembership.cli.FakeKubectl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PortForwardTest {
     private static final String KUBECTL = """
             echo "$*" >>calls
+            echo $$ >>pids
             if [ -e gone ]; then echo 'error: no pod is ready' >&2; exit 1; fi
             echo 'Forwarding from 127.0.0.1:4711 -> 7070'
             while [ ! -e lost ]; do sleep 0.05; done
@@ -36,9 +41,13 @@ final class PortForwardTest {
     Path directory;
 
     private PortForward forward() throws IOException {
+        return forward(Duration.ofHours(1));
+    }
+
+    private PortForward forward(Duration betweenProbes) throws IOException {
         Path program = FakeKubectl.write(directory, KUBECTL);
         Map<String, String> environment = Map.of("GM_KUBECTL", program.toString(), "PATH", System.getenv("PATH"));
-        return new PortForward(new Kubectl(environment, Optional.empty()), "shop", "demo", 7070);
+        return new PortForward(new Kubectl(environment, Optional.empty()), "shop", "demo", 7070, betweenProbes);
     }
 
     private void loseConnection() {
@@ -91,6 +100,22 @@ final class PortForwardTest {
         loseConnection();
 
         Awaitility.await().untilAsserted(() -> assertThat(calls()).containsExactly(FIRST, AGAIN));
+    }
+
+    @Test
+    void kubectlIsReplacedAfterTwoProbesInARowWithoutAnAnswer() throws IOException {
+        Queue<Boolean> answers = new ConcurrentLinkedQueue<>(List.of(true, false, true, false, true, false, false));
+
+        forward(Duration.ofMillis(10)).open(_ -> Objects.requireNonNullElse(answers.poll(), true));
+
+        Awaitility.await().untilAsserted(() -> assertThat(calls()).containsExactly(FIRST, AGAIN));
+        assertThat(answers).isEmpty();
+        long first =
+                Long.parseLong(Files.readAllLines(directory.resolve("pids")).getFirst());
+        Awaitility.await("the first one ends")
+                .until(() -> ProcessHandle.of(first)
+                        .flatMap(process -> process.info().command())
+                        .isEmpty());
     }
 
     @Test
