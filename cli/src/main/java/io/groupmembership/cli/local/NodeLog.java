@@ -37,7 +37,7 @@ final class NodeLog {
     }
 
     /**
-     * The last line that begins with {@code gm-node: } near the end of the file, or else the last line that does not
+     * The last line that begins with {@code gm-node: } or reports a full heap, near the end of the file, or else the last line that does not
      * belong to a stack trace.
      *
      * @param from the offset at which the process in question started to write
@@ -53,7 +53,7 @@ final class NodeLog {
             return "no log at " + file;
         }
         return lines.reversed().stream()
-                .filter(line -> line.startsWith(OWN_WORDS))
+                .filter(line -> line.startsWith(OWN_WORDS) || line.startsWith(RestartRule.OUT_OF_MEMORY))
                 .findFirst()
                 .or(() -> lines.reversed().stream()
                         .filter(line -> !line.isBlank() && !line.startsWith("\t"))

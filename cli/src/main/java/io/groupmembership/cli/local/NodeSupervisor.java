@@ -158,9 +158,10 @@ final class NodeSupervisor {
                     return;
                 }
                 Duration ranFor = Duration.ofNanos(System.nanoTime() - sinceNanos);
-                switch (RestartRule.after(exitStatus, ranFor, pause)) {
+                String lastWord = cluster.lastLogLine(nodeId);
+                switch (RestartRule.after(exitStatus, lastWord, ranFor, pause)) {
                     case RestartRule.GiveUp() -> {
-                        listener.gaveUp(nodeId, cluster.lastLogLine(nodeId));
+                        listener.gaveUp(nodeId, lastWord);
                         return;
                     }
                     case RestartRule.Restart(Duration next) -> pause = next;

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /**
  * A process that keeps a node's contract with those who start it, and nothing else: it is ready, it ends when asked,
  * and where its directory has a file {@code damaged} it ends as a node with a damaged log does,
- * and where its secrets are too short, as one that refuses its configuration.
+ * and where its secrets are too short, as one that refuses its configuration. With a file {@code greedy}, it
+ * runs out of heap once.
  */
 final class FakeNode {
     private FakeNode() {}
@@ -41,6 +42,9 @@ final class FakeNode {
         });
         server.start();
         System.out.println("gm-node: " + nodeId + " serves");
+        if (Files.deleteIfExists(data.resolve("greedy"))) {
+            System.out.println(new long[Integer.MAX_VALUE / 2].length);
+        }
     }
 
     private static int httpPort(String nodeId) throws IOException {

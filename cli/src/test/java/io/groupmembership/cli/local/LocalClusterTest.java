@@ -268,6 +268,23 @@ final class LocalClusterTest {
     }
 
     @Test
+    void aNodeThatRunsOutOfHeapIsStartedAgain() throws Exception {
+        NodeLaunch small = launch().with("-Xmx32m", "-XX:+ExitOnOutOfMemoryError");
+        try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(1), small)) {
+            Files.createFile(data().resolve("node-1/greedy"));
+            List<String> heard = new CopyOnWriteArrayList<>();
+            NodeSupervisor supervisor = new NodeSupervisor(cluster, recorder(heard));
+
+            supervisor.start();
+
+            await().atMost(READY)
+                    .untilAsserted(() -> assertThat(heard).contains("restarting node-1 after 3 in PT0.5S"));
+            await().atMost(READY).until(() -> cluster.isReady("node-1"));
+            supervisor.stop(Duration.ofSeconds(10));
+        }
+    }
+
+    @Test
     void aNodeThatRefusesItsSecretsStaysDownAndSaysWhy() throws Exception {
         try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(1), launch())) {
             // Given

@@ -79,9 +79,12 @@ final class UpRulesTest {
 
     @Test
     void aNodeThatCannotStartIsNotStartedAgain() {
-        assertThat(RestartRule.after(3, Duration.ofSeconds(1), Duration.ZERO)).isEqualTo(new RestartRule.GiveUp());
-        assertThat(RestartRule.after(4, Duration.ofSeconds(99), Duration.ZERO)).isEqualTo(new RestartRule.GiveUp());
-        assertThat(RestartRule.after(0, Duration.ofSeconds(1), Duration.ZERO)).isInstanceOf(RestartRule.Restart.class);
+        assertThat(RestartRule.after(3, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
+                .isEqualTo(new RestartRule.GiveUp());
+        assertThat(RestartRule.after(4, "gm-node: why", Duration.ofSeconds(99), Duration.ZERO))
+                .isEqualTo(new RestartRule.GiveUp());
+        assertThat(RestartRule.after(0, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
+                .isInstanceOf(RestartRule.Restart.class);
     }
 
     @Test
@@ -166,7 +169,8 @@ final class UpRulesTest {
     }
 
     private static Duration restart(int exitStatus, Duration ranFor, Duration lastPause) {
-        return RestartRule.after(exitStatus, ranFor, lastPause) instanceof RestartRule.Restart(Duration pause)
+        return RestartRule.after(exitStatus, "gm-node: why", ranFor, lastPause)
+                        instanceof RestartRule.Restart(Duration pause)
                 ? pause
                 : Duration.ZERO;
     }
