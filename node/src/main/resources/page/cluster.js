@@ -77,6 +77,25 @@ export class Cluster {
     return group === undefined || group.members.size < group.size || group.members.has(member.incarnation);
   }
 
+  /** @returns {Map<string, number>} the view of each group without members, by its key */
+  emptyGroups() {
+    return new Map([...this.groups.values()].filter((group) => group.size === 0).map((group) => [group.key, group.view]));
+  }
+
+  /**
+   * Drops the empty groups that no longer exist, unless they have changed since.
+   * @param {Map<string, number>} empty the result of emptyGroups, from before the node was asked
+   * @param {Set<string>} existing the keys of the node's groups
+   */
+  dropDeleted(empty, existing) {
+    for (const [key, view] of empty) {
+      if (!existing.has(key) && this.groups.get(key)?.view === view) {
+        this.groups.delete(key);
+        this.version++;
+      }
+    }
+  }
+
   /** @returns {Map<string, Group>} */
   #begin() {
     this.#kept = 0;

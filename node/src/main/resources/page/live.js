@@ -1,6 +1,7 @@
 /** Keeps the page's data up to date: a stream for the groups, and polls every two seconds for the rest. */
 
 import { get, Refused } from './api.js';
+import { groupKey } from './cluster.js';
 import { events } from './events.js';
 
 const POLL_MILLIS = 2000;
@@ -16,7 +17,8 @@ const LONGEST_PAUSE_MILLIS = 8000;
 
 /**
  * @typedef {{ nodeId: string, role: string, term: number, leader: string | null, commitIndex: number,
- *   peers: { peerId: string }[], silentPeers: string[], clusterName?: string }} Raft
+ *   peers: { peerId: string }[], silentPeers: string[], clusterName?: string,
+ *   contents?: { groups: number } }} Raft
  * @typedef {{ nodeId: string, address: string, role: string, live: boolean, members: number }} Node
  * @typedef {{ namespace: string, group: string, memberId: string, incarnation: number, monitor: string, missed: number,
  *   misses: number }} Silent
@@ -51,6 +53,8 @@ export class Live {
   #agreedAt = 0;
   /** How far the node's clock is ahead of this machine's. */
   #aheadMillis = 0;
+  /** How many of the node's groups the stream does not show, because they have only a policy. */
+  #unseenGroups = 0;
 
   /**
    * @param {import('./cluster.js').Cluster} cluster is kept up to date
@@ -137,9 +141,31 @@ export class Live {
       ]);
       if (this.raft.value && this.raft.value.commitIndex !== commitIndex) this.#agreedAt = Date.now();
       this.stalledMillis = Date.now() - this.#agreedAt;
+      await this.#dropDeletedGroups();
       this.changed();
       if (this.unauthenticated) return;
       await untilNextPoll();
+    }
+  }
+
+  /** The stream has no event for a deletion. The list of groups can be long, so it is read only if their count falls short. */
+  async #dropDeletedGroups() {
+    const count = this.raft.value?.contents?.groups;
+    if (count === undefined || !this.isStreaming || this.raft.problem) return;
+    const unseen = count - this.cluster.groups.size;
+    if (unseen >= this.#unseenGroups) {
+      this.#unseenGroups = unseen;
+      return;
+    }
+    const empty = this.cluster.emptyGroups();
+    if (empty.size === 0) return;
+    try {
+      const { groups } = await get('v1/groups?consistency=stale');
+      const existing = new Set(groups.map(groupKey));
+      this.cluster.dropDeleted(empty, existing);
+      this.#unseenGroups = [...existing].filter((key) => !this.cluster.groups.has(key)).length;
+    } catch (problem) {
+      console.warn('deleted groups are unknown:', problem);
     }
   }
 

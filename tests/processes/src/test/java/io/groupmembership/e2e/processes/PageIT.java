@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class PageIT {
             // then
             shows(page, "#decides", "The cluster is working");
             shows(page, "#changes .row", "worker-1 joined");
-            shows(page, "#groups .row", "payments");
+            shows(page, "#groups", "payments");
             shows(page, "#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
 
@@ -61,7 +62,35 @@ class PageIT {
             shows(page, "#evidence dl", "crashed");
             shows(page, "#evidence table", "no answer");
             assertThat(page.errors()).isEmpty();
+            page.end();
         }
+    }
+
+    @Test
+    void aDeletedGroupLeavesThePageAndAnEmptyOneStays() throws Exception {
+        // given
+        NodeApi node = cluster.apis().getFirst();
+        new Group(cluster, "only-a-policy").withPolicy(Group.PATIENT);
+        Chromium page = Chromium.start(directory);
+        page.open(node.base());
+        shows(page, "#decides", "The cluster is working");
+        for (String name : List.of("deleted", "emptied")) {
+            Group group = new Group(cluster, name).withPolicy(Group.PATIENT);
+            group.join(node, "m", "127.0.0.1:9", "tcp");
+            assertThat(node.delete(group.member("m")).status()).isEqualTo(200);
+            shows(page, "#groups", name);
+        }
+
+        // when
+        assertThat(node.delete(new Group(cluster, "deleted").path()).status()).isEqualTo(204);
+
+        // then
+        await().atMost(ProcessCluster.LIMIT)
+                .untilAsserted(() -> assertThat(page.evaluate("document.querySelector('#groups').textContent"))
+                        .contains("emptied")
+                        .doesNotContain("deleted"));
+        assertThat(page.errors()).isEmpty();
+        page.end();
     }
 
     private static void shows(Chromium page, String selector, String text) {
