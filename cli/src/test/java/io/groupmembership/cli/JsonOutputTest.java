@@ -30,17 +30,6 @@ class JsonOutputTest {
     /** They run something, print a script, or only have subcommands. */
     private static final Set<String> NO_REPORT = Set.of("up", "ui", "completion", "kv", "certs");
 
-    /** Their own tests check the formats. */
-    private static final Set<String> OF_ADMINISTRATORS = Set.of(
-            "nodes form",
-            "nodes add",
-            "nodes remove",
-            "nodes replace",
-            "nodes transfer",
-            "recover",
-            "backup",
-            "restore");
-
     private static final String MEMBER =
             "{'memberId':'in','address':'h:1','incarnation':7,'monitor':'node-1','fenced':false,'metadata':{}}";
     private static final String VIEW =
@@ -148,8 +137,7 @@ class JsonOutputTest {
         CommandLine gm = GmCommand.commandLine(
                 new Invocation(directory, Map.of(), InputStream.nullInputStream(), nowhere, nowhere));
 
-        assertThat(withoutJson(gm, "").filter(name -> !OF_ADMINISTRATORS.contains(name)))
-                .isSubsetOf(NO_REPORT);
+        assertThat(withoutJson(gm, "")).isSubsetOf(NO_REPORT);
     }
 
     @ParameterizedTest

@@ -13,15 +13,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is written to a file, and another one begins from it: with its values, without its members. */
+/** A cluster is written to a file, and another one begins from it: with its values, and only its kept members. */
 @ExtendWith(Started.class)
 class BackupIT {
     private static final long EPOCH_1 = 1L << 40;
@@ -34,6 +36,9 @@ class BackupIT {
     private static String admin;
     private static Map<String, Long> before;
 
+    /** Where the members with {@code keep} answer. */
+    private static Listener site;
+
     @BeforeAll
     static void backUp() throws Exception {
         ProcessCluster cluster =
@@ -43,14 +48,30 @@ class BackupIT {
             group.join(cluster.apis().get(i), "m-" + i, "127.0.0.1:9", "tcp");
         }
         before = Group.incarnations(group.view());
+        site = new Listener();
+        Group sites = new Group(cluster, "sites");
+        NodeApi node = cluster.apis().getFirst();
+        for (String memberId : List.of("changed", "plain")) {
+            Map<String, Object> joiner = Group.joiner(memberId, site.address(), "tcp");
+            joiner.putAll(Map.of("keep", true, "metadata", Map.of("v", "1")));
+            assertThat(node.post(sites.members(), joiner).status()).isEqualTo(201);
+        }
+        Map<String, Object> change = Map.of("drained", true, "metadata", Map.of("v", "2"));
+        assertThat(node.post(sites.member("changed"), change).status()).isEqualTo(200);
         // acknowledged by one node, and asked for at another at once
         assertThat(cluster.api(cluster.leader()).putText(KEY, "through it all").status())
                 .isLessThan(300);
         admin = "127.0.0.1:" + cluster.place(cluster.followers().getFirst()).adminPort();
         backup = directory.resolve("cluster.gmbackup");
         String said = done("backup", backup.toString(), "--admin", admin);
-        assertThat(said).contains(": cluster local (", "1 group, 3 members, 1 key");
+        // the entry of a kept member counts as a key
+        assertThat(said).contains(": cluster local (", "2 groups, 5 members, 3 keys");
         cluster.killAll();
+    }
+
+    @AfterAll
+    static void closeSite() throws IOException {
+        site.close();
     }
 
     private static String done(String... arguments) throws IOException, InterruptedException {
@@ -87,7 +108,7 @@ class BackupIT {
     }
 
     @Test
-    void aNewClusterHasTheValuesAndNoneOfTheMembers() throws Exception {
+    void aNewClusterHasTheValuesAndOnlyTheKeptMembers() throws Exception {
         Path to = directory.resolve("restored");
         assertThat(done(restore(backup, to))).contains("3 nodes, recovery epoch 1", "gm up --data " + to);
 
@@ -119,6 +140,7 @@ class BackupIT {
                 .as("the old cluster's leases last for minutes")
                 .isEqualTo(503);
         assertThat(tooEarly.text()).contains("may still hold leases");
+        assertKeptMembersRejoinWithTheirChanges(new Group(cluster, "sites"));
 
         cluster.killAll();
         cluster.startAll();
@@ -127,6 +149,18 @@ class BackupIT {
         assertThat(cluster.apis().getLast().get(KEY).text()).isEqualTo("through it all");
         for (String nodeId : cluster.nodeIds()) {
             assertThat(cluster.data(nodeId).resolve("restore.gmbackup")).doesNotExist();
+        }
+    }
+
+    private static void assertKeptMembersRejoinWithTheirChanges(Group sites) {
+        JsonNode view =
+                sites.awaitView("both kept members", one -> one.path("members").size() == 2);
+        assertThat(view.path("leader").asText()).isEqualTo("plain");
+        for (JsonNode member : view.path("members")) {
+            boolean changed = member.path("memberId").asText().equals("changed");
+            assertThat(member.path("incarnation").asLong()).isGreaterThan(EPOCH_1);
+            assertThat(member.path("drained").asBoolean()).isEqualTo(changed);
+            assertThat(member.at("/metadata/v").asText()).isEqualTo(changed ? "2" : "1");
         }
     }
 

@@ -3,6 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
@@ -291,6 +292,39 @@ class NodesCommandIT {
         done("down", "--data", data().toString());
         upAgain();
         awaitAllReady("node-1", "node-2", "node-3");
+    }
+
+    @Test
+    void everyChangeReportsAsJsonAndIsRefusedAlikeInBothFormats() throws Exception {
+        assertThat(reported("add", "node-4", 4).get("steps").findValuesAsText("step"))
+                .contains("admit node-4");
+        assertThat(reported("transfer", "node-4", 4).get("leader").asText()).isEqualTo("node-4");
+        assertThat(reported("remove", "node-4", 3).get("result").asText()).contains("has 3 nodes");
+        done("down", "--data", data().toString());
+        delete(data().resolve("node-2"));
+        upAgain();
+        assertThat(reported("replace", "node-2", 3).get("steps")).isNotEmpty();
+
+        assertRefusedAlike(4, "add", "node-1");
+        assertRefusedAlike(4, "replace", "node-1");
+        assertRefusedAlike(3, "transfer", "node-9");
+        assertRefusedAlike(3, "remove", "node-9");
+    }
+
+    /** Makes a change, whose whole output must be one JSON value. */
+    private JsonNode reported(String change, String nodeId, int peers) throws IOException, InterruptedException {
+        JsonNode report = JSON.reader()
+                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readTree(done(nodes(change, nodeId, "-o", "json")));
+        assertThat(report.get("change").asText()).isEqualTo(change);
+        assertThat(report.get("node").asText()).isEqualTo(nodeId);
+        assertThat(report.get("peers")).hasSize(peers);
+        return report;
+    }
+
+    private void assertRefusedAlike(int status, String change, String nodeId) throws IOException, InterruptedException {
+        GmRun json = gm(nodes(change, nodeId, "-o", "json"));
+        assertThat(json).isEqualTo(new GmRun(status, "", refused(status, nodes(change, nodeId))));
     }
 
     @Test
