@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImagesIT {
     private static final Path IMAGES = Path.of("target", "images");
     private static final String CACHE = "app/application.aot";
+    private static final String JAVA = "opt/java/bin/java";
+    private static final String LAUNCHER = "app/gm-launcher";
     private static final int WRITABLE_BY_OTHERS = 0002;
     private static final int EXECUTABLE = 0111;
     private static final int SET_ID = 06000;
@@ -69,14 +71,14 @@ class ImagesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "operator", "sidecar"})
-    void anImageHasNoShellAndNoProgramButJava(String image) throws IOException {
+    void anImageHasNoShellAndNoProgramButJavaAndTheLauncher(String image) throws IOException {
         ImageTar read = read(image);
 
         assertThat(read.files())
                 .filteredOn(file -> file.isFile() && !file.isSymbolicLink() && (file.getMode() & EXECUTABLE) != 0)
                 .extracting(ImageTar::nameOf)
                 .filteredOn(name -> !name.matches(".*\\.so(\\.[0-9.]+)?"))
-                .containsExactly("opt/java/bin/java");
+                .containsExactlyInAnyOrderElementsOf(image.equals("sidecar") ? List.of(JAVA, LAUNCHER) : List.of(JAVA));
         assertThat(read.names()).noneMatch(name -> name.matches("(usr/)?s?bin/.+|.*busybox.*"));
     }
 
@@ -86,6 +88,11 @@ class ImagesIT {
         assertThat(read(image).files())
                 .extracting(TarArchiveEntry::getLastModifiedTime)
                 .allSatisfy(time -> assertThat(time.toMillis()).isBetween(0L, 1_000L));
+    }
+
+    @Test
+    void theLauncherComesWithTheLicenceOfItsCLibrary() throws IOException {
+        assertThat(read("sidecar").names()).contains("usr/share/doc/musl/copyright");
     }
 
     @Test

@@ -1,0 +1,125 @@
+// What the launcher's files offer each other. All times are nanoseconds of CLOCK_BOOTTIME.
+#pragma once
+
+#include <poll.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#define MILLIS INT64_C(1000000)
+#define SECONDS (1000 * MILLIS)
+#define NEVER INT64_MAX
+
+enum {
+    EXIT_USAGE = 2,
+    // the same codes as those of gm join, and of shells
+    EXIT_STOPPED = 3,
+    EXIT_CANNOT_START = 127,
+};
+
+static inline int64_t earlier(int64_t one, int64_t other) { return one < other ? one : other; }
+
+// ---- system.c
+
+int64_t now(void);
+
+// When this process was created.
+int64_t process_started(void);
+
+// Reads the beginning of a file as a string.
+bool read_text(const char *path, char *text, size_t size);
+
+// Writes a line to standard error. Drops it if nobody reads there.
+void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+// Exits, and says what failed with errno.
+_Noreturn void fail(const char *what);
+
+// ---- install.c
+
+// Copies this program.
+void install(const char *path);
+
+// ---- event.c
+
+// The member's state, as in an event of /v1/self.
+struct self {
+    bool leader;
+    int64_t token;
+    // 0 unless the member leads, and the sidecar gives deadlines by our clock
+    int64_t terminate_at;
+    int64_t kill_at;
+    // empty unless the sidecar waits for an acknowledgement
+    char receipt[17];
+    char namespace[256];
+    char group[256];
+    char member_id[256];
+};
+
+// Reads a line of the stream. Changes nothing unless the line is the data of an event.
+void event_read(const char *line, struct self *self);
+
+// ---- http.c
+
+// A request to a port on loopback, and its response. No function blocks.
+struct call {
+    // -1 if the call is closed
+    int socket;
+    // 0 until the response has begun
+    int status;
+    int64_t heard_at;
+    bool sent;
+    char request[256];
+    char received[4096];
+    size_t length;
+    size_t consumed;
+};
+
+// line is the method and the target, as in "GET /".
+void call_open(struct call *call, int port, const char *line);
+
+// Sends or receives what is possible now. Closes the call if it has failed or ended.
+void call_advance(struct call *call);
+
+// The next line after the status line, or NULL. It is valid until call_advance.
+const char *call_line(struct call *call);
+
+struct pollfd call_poll(const struct call *call);
+void call_close(struct call *call);
+
+// ---- reader.c
+
+void reader_init(int port);
+
+// Follows the stream, and updates self with the latest event.
+void reader_follow(struct self *self);
+
+// These two repeat their request until it is answered, for as long as they are called.
+void reader_resign(int64_t token);
+void reader_acknowledge(const char *receipt);
+
+// Fills in what to wait for. Returns when to call reader_follow at the latest.
+int64_t reader_poll(struct pollfd sockets[2]);
+
+// Resigns the token unless it is 0, and gives the promise back. Blocks for a second at most.
+void reader_close(int64_t token);
+
+// ---- processes.c
+
+// Finds a program as the container runtime would. NULL if there is none.
+char *processes_find(const char *name);
+
+// Starts the command in a process group of its own. Returns its pid, which is also that of the group.
+pid_t processes_start(const char *program, char **arguments);
+
+// Signals all descendants of the launcher. Returns false if it has no right to signal one of them.
+bool processes_signal(pid_t group, int signal);
+
+// Collects ended processes, and sets exit_code if the command is among them. Returns whether any process is left.
+bool processes_reap(pid_t command, int *exit_code);
+
+// ---- supervisor.c
+
+// Runs the command whenever the member leads. Returns the launcher's exit code.
+int supervise(int port, const char *program, char **arguments);

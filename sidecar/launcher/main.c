@@ -1,0 +1,43 @@
+// gm-launcher: the first process of a container with the annotation groupmembership.io/run: while-leader.
+#include "launcher.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+// 0 if the text is not a port.
+static int port_of(const char *text) {
+    char *end;
+    long port = strtol(text, &end, 10);
+    return *end == '\0' && port >= 1 && port <= 65535 ? (int)port : 0;
+}
+
+static int run(int port, char **command) {
+    // now, so that a roll-out with a wrong command stops before it has replaced the leader
+    const char *program = processes_find(command[0]);
+    if (program == NULL) {
+        say("can't start %s: no such program in this container", command[0]);
+        return EXIT_CANNOT_START;
+    }
+    char agent[32];
+    snprintf(agent, sizeof agent, "http://127.0.0.1:%d", port);
+    if (setenv("GM_AGENT", agent, 1) != 0) {
+        fail("can't set the command's environment");
+    }
+    return supervise(port, program, command);
+}
+
+int main(int count, char **arguments) {
+    if (count == 3 && strcmp(arguments[1], "--install") == 0) {
+        install(arguments[2]);
+        return EXIT_SUCCESS;
+    }
+    if (count >= 5 && strcmp(arguments[1], "--port") == 0 && port_of(arguments[2]) != 0
+        && strcmp(arguments[3], "--") == 0) {
+        return run(port_of(arguments[2]), arguments + 4);
+    }
+    fputs("Usage: gm-launcher --port PORT -- COMMAND   run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
+          "       gm-launcher --install FILE           copy this program\n",
+          stderr);
+    return EXIT_USAGE;
+}

@@ -1,0 +1,74 @@
+// The clock, small files and messages.
+#include "launcher.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+int64_t now(void) {
+    struct timespec time;
+    if (clock_gettime(CLOCK_BOOTTIME, &time) != 0) {
+        fail("can't read CLOCK_BOOTTIME");
+    }
+    return time.tv_sec * SECONDS + time.tv_nsec;
+}
+
+int64_t process_started(void) {
+    char stat[1024];
+    if (!read_text("/proc/self/stat", stat, sizeof stat)) {
+        fail("can't read /proc/self/stat");
+    }
+    // field 2, the name, ends with the last parenthesis
+    const char *at = strrchr(stat, ')');
+    for (int field = 2; field < 22 && at != NULL; field++) {
+        at = strchr(at + 1, ' ');
+    }
+    return at == NULL ? now() : strtoll(at, NULL, 10) * (SECONDS / sysconf(_SC_CLK_TCK));
+}
+
+bool read_text(const char *path, char *text, size_t size) {
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return false;
+    }
+    ssize_t length = read(file, text, size - 1);
+    close(file);
+    text[length < 0 ? 0 : length] = '\0';
+    return length > 0;
+}
+
+static void interrupt(int signal) { (void)signal; }
+
+// A full pipe must not delay a deadline. O_NONBLOCK would affect the command too, so a timer interrupts the write.
+static void write_briefly(const char *line, size_t length) {
+    const struct timeval limit = {.tv_usec = 10000};
+    sigaction(SIGALRM, &(struct sigaction){.sa_handler = interrupt}, NULL);
+    setitimer(ITIMER_REAL, &(struct itimerval){.it_value = limit, .it_interval = limit}, NULL);
+    ssize_t written = write(STDERR_FILENO, line, length);
+    (void)written;
+    setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL);
+}
+
+void say(const char *format, ...) {
+    char line[1024] = "gm-launcher: ";
+    size_t length = strlen(line);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line + length, sizeof line - length, format, arguments);
+    va_end(arguments);
+    length = strlen(line);
+    line[length] = '\n';
+    write_briefly(line, length + 1);
+}
+
+void fail(const char *what) {
+    say("%s: %s", what, strerror(errno));
+    _exit(EXIT_FAILURE);
+}
