@@ -11,9 +11,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells the nodes of a cluster which pods are ready to lead, if the nodes' information is out of date. This matters
  * only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
+ *
+ * <p>A sidecar with a check reports readiness itself, and its member may lead while it is not ready. So the member of
+ * such a pod is drained instead.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
@@ -30,6 +35,12 @@ public final class ReadinessReporter implements AutoCloseable {
     private final GroupMirror mirror;
     private final AnyNode node;
     private final ChangedPods changed;
+
+    /**
+     * The checked pods that were seen with the annotation, until their drain is undone. A drain that somebody else has
+     * asked for must stay. Only the thread of {@link #changed} uses this.
+     */
+    private final Set<UUID> drained = new HashSet<>();
 
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
@@ -57,15 +68,15 @@ public final class ReadinessReporter implements AutoCloseable {
         for (UUID uid : uids) {
             try {
                 Optional<PodInfo> pod = pods.byUid(uid).filter(found -> !found.terminating());
-                if (pod.isPresent()) {
-                    GroupKey group =
-                            new GroupKey(pod.get().namespace(), pod.get().group());
-                    Optional<MirroredMember> member = Optional.ofNullable(
-                            members.computeIfAbsent(group, mirror::podMembers).get(uid));
-                    if (member.isPresent()
-                            && member.get().isReady() != pod.get().readyToLead()) {
-                        tell(group, member.get(), pod.get().readyToLead());
-                    }
+                if (pod.isEmpty()) {
+                    drained.remove(uid);
+                    continue;
+                }
+                GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
+                MirroredMember member =
+                        members.computeIfAbsent(group, mirror::podMembers).get(uid);
+                if (member != null) {
+                    report(group, member, pod.get());
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.info(
@@ -81,14 +92,31 @@ public final class ReadinessReporter implements AutoCloseable {
         }
     }
 
+    private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
+        if (!pod.lead().checked()) {
+            if (member.isReady() != pod.readyToLead()) {
+                tell(group, member, "ready", pod.readyToLead());
+            }
+        } else if (pod.drained()) {
+            drained.add(pod.uid());
+            if (!member.isDrained()) {
+                tell(group, member, "drained", true);
+            }
+        } else if (drained.contains(pod.uid())) {
+            tell(group, member, "drained", false);
+            drained.remove(pod.uid());
+        }
+    }
+
     /** The incarnation may have left in the meantime: then there is nothing to report. */
-    private void tell(GroupKey group, MirroredMember member, boolean ready) throws IOException, InterruptedException {
+    private void tell(GroupKey group, MirroredMember member, String field, boolean value)
+            throws IOException, InterruptedException {
         int status = node.ask(
                 "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/" + member.memberId()
                         + "?incarnation=" + member.incarnation(),
                 HttpRequest.newBuilder()
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"ready\":" + ready + "}")),
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"" + field + "\":" + value + "}")),
                 response -> {
                     boolean over = response.status() == 404
                             || (response.status() == 409 && !response.body().contains("older-node"));
@@ -98,7 +126,7 @@ public final class ReadinessReporter implements AutoCloseable {
                     }
                     return response.status();
                 });
-        LOG.debug("{} {}: ready to lead: {}, status {}", group, member.memberId(), ready, status);
+        LOG.debug("{} {}: {}: {}, status {}", group, member.memberId(), field, value, status);
     }
 
     @Override

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 /**
  * Mirrors the groups of one cluster into Kubernetes while it is open. Changes at the nodes and in Kubernetes mark the
  * affected objects, and a {@link WriteScheduler} checks and writes them. EndpointSlices come first, because traffic
- * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses, and
- * events about removals.
+ * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses,
+ * events about removals, and the labels of leaders' pods.
  *
  * <p>Nothing is written before all objects are known. Nothing is concluded from the absence of a member before all
  * groups are known.
@@ -41,6 +41,7 @@ public final class GroupMirror implements AutoCloseable {
     private static final WorkQueue.Limits POLICIES = new WorkQueue.Limits(Duration.ofSeconds(1), 4);
     private static final WorkQueue.Limits STATUSES = new WorkQueue.Limits(Duration.ofSeconds(1), 8);
     private static final WorkQueue.Limits REMOVALS = new WorkQueue.Limits(Duration.ofSeconds(5), 4);
+    private static final WorkQueue.Limits LABELS = new WorkQueue.Limits(Duration.ofMillis(200), 4);
     private static final int SLICE_TURNS_A_SECOND = 20;
     /** Most checks find the same leader as before, and write nothing. */
     private static final int LEADER_TURNS_A_SECOND = 200;
@@ -60,6 +61,7 @@ public final class GroupMirror implements AutoCloseable {
     private final WriteScheduler.Queue<GroupKey> policies;
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> removals;
+    private final WriteScheduler.Queue<GroupKey> labels;
     private final RemovalWork removalWork;
     private final List<Consumer<GroupKey>> viewListeners = new CopyOnWriteArrayList<>();
     private final ObjectChanges changes;
@@ -113,11 +115,15 @@ public final class GroupMirror implements AutoCloseable {
                 scheduler.queue("policy", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), POLICIES), policyWork);
         this.statuses = scheduler.queue("group", new WorkQueue<>(objects.groupWrites(), STATUSES), statusWork);
         this.removals = scheduler.queue("removal", new WorkQueue<>(objects.eventWrites(), REMOVALS), removalWork);
-        this.changes = new ObjectChanges(cluster.key(), objects, follower, slices, policies, statuses, policyWork);
+        LabelWork labelWork = new LabelWork(cluster.key(), objects, follower, kubernetes, metrics);
+        this.labels = scheduler.queue("leader-label", new WorkQueue<>(objects.labelWrites(), LABELS), labelWork);
+        this.changes = new ObjectChanges(
+                cluster.key(), objects, follower, slices, policies, statuses, labels, policyWork, labelWork);
         metrics.waiting("leader-slices", leaders::waiting);
         metrics.waiting("slices", members::waiting);
         metrics.waiting("policy", policies::waiting);
         metrics.waiting("group", statuses::waiting);
+        metrics.waiting("leader-label", labels::waiting);
         metrics.gauge("gm.mirror.unmirrored", "Groups with members but without an object", statusWork::notMirrored);
         metrics.gauge("gm.mirror.connected", "1 if a node serves its events", () -> follower.isConnected() ? 1 : 0);
         metrics.reconnects(follower::reconnects);
@@ -174,6 +180,7 @@ public final class GroupMirror implements AutoCloseable {
         public void changed(Collection<GroupKey> groups) {
             for (GroupKey key : groups) {
                 statuses.changed(key);
+                labels.changed(key);
                 if (policyWork.viewChanged(
                         key,
                         follower.read(known -> known.summary(key, 0))

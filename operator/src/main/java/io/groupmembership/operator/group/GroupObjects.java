@@ -18,11 +18,14 @@ import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodDirectory;
+import io.groupmembership.operator.pod.PodInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
  * The Kubernetes objects that groups depend on, in all namespaces, and the state that the mirrors of several clusters
@@ -37,6 +40,8 @@ public final class GroupObjects implements AutoCloseable {
 
     private static final int EVENTS_A_SECOND = 4;
 
+    private static final int LABELS_A_SECOND = 8;
+
     /** An extra limit for slices of leaders, because clients wait for them. */
     private static final int LEADERS_A_SECOND = 20;
 
@@ -50,6 +55,7 @@ public final class GroupObjects implements AutoCloseable {
     private final SlimInformer<Namespace, NamespaceInfo> namespaces;
     private final InverseIndex<ServiceKey, GroupKey> groupsByService = new InverseIndex<>();
     private final InverseIndex<ServiceKey, String> slicesByService = new InverseIndex<>();
+    private final InverseIndex<GroupKey, UUID> labelledPods = new InverseIndex<>();
     /** Clusters with members in a group whose object belongs to another cluster. */
     private final InverseIndex<GroupKey, ClusterKey> alsoIn = new InverseIndex<>();
 
@@ -59,6 +65,7 @@ public final class GroupObjects implements AutoCloseable {
     private final WriteWindow leaderWrites = new WriteWindow(LEADERS_A_SECOND);
     private final WriteWindow groupWrites = writes.part(WRITES_OF_A_KIND_A_SECOND);
     private final WriteWindow eventWrites = writes.part(EVENTS_A_SECOND);
+    private final WriteWindow labelWrites = writes.part(LABELS_A_SECOND);
 
     /** Called when several clusters begin or cease to have groups of the same name. */
     @FunctionalInterface
@@ -66,7 +73,7 @@ public final class GroupObjects implements AutoCloseable {
         void changed(GroupKey group);
     }
 
-    /** @param pods the caller starts and closes it */
+    /** @param pods the caller starts it after this, and closes it */
     public GroupObjects(KubernetesClient kubernetes, WatchedNamespaces watched, PodDirectory pods) {
         this.pods = pods;
         this.groups = new SlimInformer<>(
@@ -82,6 +89,7 @@ public final class GroupObjects implements AutoCloseable {
         this.namespaces = new SlimInformer<>(kubernetes.namespaces(), NamespaceInfo::of, Namespace::new);
         groups.addListener(this::indexGroup);
         slices.addListener(this::indexSlice);
+        pods.addListener(this::indexPod);
     }
 
     /** Starts to follow the objects, and returns at once. Mirrors write nothing before all are known. */
@@ -114,6 +122,24 @@ public final class GroupObjects implements AutoCloseable {
         before.filter(slice -> !owner.equals(Optional.of(service(slice))))
                 .ifPresent(slice -> slicesByService.set(service(slice), slice.name(), false));
         after.ifPresent(slice -> slicesByService.set(service(slice), slice.name(), true));
+    }
+
+    private void indexPod(Optional<PodInfo> before, Optional<PodInfo> after) {
+        Optional<PodInfo> labelled = after.filter(pod -> pod.lead().isLabelled());
+        labelled.ifPresent(pod -> labelledPods.set(groupOf(pod), pod.uid(), true));
+        before.filter(pod -> labelled.filter(now ->
+                                now.uid().equals(pod.uid()) && now.group().equals(pod.group()))
+                        .isEmpty())
+                .ifPresent(pod -> labelledPods.set(groupOf(pod), pod.uid(), false));
+    }
+
+    static GroupKey groupOf(PodInfo pod) {
+        return new GroupKey(pod.namespace(), pod.group());
+    }
+
+    /** The pods of a group that have the leader's label. */
+    Stream<PodInfo> labelledAsLeader(GroupKey group) {
+        return labelledPods.of(group).stream().flatMap(uid -> pods.byUid(uid).stream());
     }
 
     static ServiceKey service(SliceInfo slice) {
@@ -181,6 +207,10 @@ public final class GroupObjects implements AutoCloseable {
 
     WriteWindow groupWrites() {
         return groupWrites;
+    }
+
+    WriteWindow labelWrites() {
+        return labelWrites;
     }
 
     WriteWindow eventWrites() {

@@ -25,7 +25,9 @@ final class ObjectChanges implements AutoCloseable {
     private final SliceWork.Queues slices;
     private final WriteScheduler.Queue<GroupKey> policies;
     private final WriteScheduler.Queue<GroupKey> statuses;
+    private final WriteScheduler.Queue<GroupKey> labels;
     private final PolicyWork policyWork;
+    private final LabelWork labelWork;
 
     private final SlimInformer.Listener<GroupObject> groupListener = this::groupChanged;
     private final SlimInformer.Listener<ServiceInfo> serviceListener = this::serviceChanged;
@@ -41,14 +43,18 @@ final class ObjectChanges implements AutoCloseable {
             SliceWork.Queues slices,
             WriteScheduler.Queue<GroupKey> policies,
             WriteScheduler.Queue<GroupKey> statuses,
-            PolicyWork policyWork) {
+            WriteScheduler.Queue<GroupKey> labels,
+            PolicyWork policyWork,
+            LabelWork labelWork) {
         this.cluster = cluster;
         this.objects = objects;
         this.follower = follower;
         this.slices = slices;
         this.policies = policies;
         this.statuses = statuses;
+        this.labels = labels;
         this.policyWork = policyWork;
+        this.labelWork = labelWork;
     }
 
     void listen() {
@@ -116,11 +122,12 @@ final class ObjectChanges implements AutoCloseable {
     }
 
     private void podChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
+        labelWork.podChanged(before, after).forEach(labels::changed);
         if (before.isPresent() && after.isPresent() && !WantedEndpoints.differ(before.get(), after.get())) {
             return;
         }
         Stream.concat(before.stream(), after.stream())
-                .map(pod -> new GroupKey(pod.namespace(), pod.group()))
+                .map(GroupObjects::groupOf)
                 .distinct()
                 .flatMap(key -> objects.group(key).stream())
                 .filter(this::isOwn)
@@ -139,7 +146,7 @@ final class ObjectChanges implements AutoCloseable {
         }
     }
 
-    /** Marks these groups, their policies and their Services, with low priority. */
+    /** Marks these groups, their policies, their Services and the labels of their pods, with low priority. */
     void refresh(Predicate<GroupKey> which) {
         follower.read(MirroredGroups::groups).stream().filter(which).forEach(statuses::refresh);
         objects.groups().all().filter(object -> which.test(object.key())).forEach(object -> {
@@ -147,6 +154,7 @@ final class ObjectChanges implements AutoCloseable {
             policies.refresh(object.key());
             object.services().forEach(slices::refresh);
         });
+        objects.pods().all().map(GroupObjects::groupOf).distinct().filter(which).forEach(labels::refresh);
         objects.slices().all().map(GroupObjects::service).forEach(slices::refresh);
     }
 }

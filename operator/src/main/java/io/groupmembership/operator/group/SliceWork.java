@@ -148,22 +148,23 @@ final class SliceWork implements WriteScheduler.Work<ServiceKey> {
         }
         boolean leaderOnly = group.leaderService().equals(Optional.of(key));
         List<MirroredMember> members = new ArrayList<>();
-        follower.read(groups -> {
+        Optional<MirroredMember> leader = follower.read(groups -> {
+            Optional<MirroredMember> first = groups.leader(group.key());
             if (leaderOnly) {
-                groups.leader(group.key()).ifPresent(members::add);
-                return true;
+                first.ifPresent(members::add);
+                return first;
             }
             groups.forEachMember(group.key(), member -> {
                 if (member.podUid().isPresent()) {
                     members.add(member);
                 }
             });
-            return true;
+            return first;
         });
         SlicePlan plan = SlicePlan.of(
                 service.get(),
                 cluster.key().toString(),
-                WantedEndpoints.of(service.get(), group.key(), members, objects.pods()::byUid),
+                WantedEndpoints.of(service.get(), group.key(), members, leader, objects.pods()::byUid),
                 existing);
         Outcome outcome = carryOut(key, plan, service.get());
         if (outcome == Outcome.DONE) {

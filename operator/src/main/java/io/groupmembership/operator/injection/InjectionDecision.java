@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  *       webhook then puts a container in front (a mesh's proxy, network setup), it stays there, because two webhooks
  *       that both insist on being first would never settle. The application's own containers can't get in front,
  *       because they were in the pod before the sidecar.
- *   <li>A pod that breaks a rule of {@link PodRules}, {@link MemberOptions} or {@link ClusterChoice} is refused.
- *   <li>All others get a sidecar.
+ *   <li>A pod that breaks a rule of {@link PodRules}, {@link MemberOptions}, {@link WhileLeaderRules} or {@link ClusterChoice} is refused.
+ *   <li>All others get a sidecar, and the {@link Launcher} if they ask for it.
  * </ol>
  */
 public sealed interface InjectionDecision {
@@ -57,6 +57,7 @@ public sealed interface InjectionDecision {
         try {
             if (MemberPod.sidecar(pod).isPresent()) {
                 ClusterChoice.of(MemberOptions.cluster(pod), namespace, clusters);
+                WhileLeaderRules.checkInjected(pod);
                 return new AlreadyInjected();
             }
             PodRules.check(pod, group.get());
@@ -83,6 +84,11 @@ public sealed interface InjectionDecision {
         if (options.cluster().isEmpty()) {
             annotations.put(MemberPod.CLUSTER_ANNOTATION, key.toString());
         }
+        // the member must stay the container with the launcher, even if another webhook adds a first container
+        options.whileLeader()
+                .ifPresent(run -> annotations.put(MemberPod.CONTAINERS_ANNOTATION, String.join(",", run.containers())));
+        Optional<String> stopTimeWarning = options.whileLeader()
+                .flatMap(run -> run.stopTimeWarning(cluster.getSpec().heartbeatOrDefault()));
         return new InjectionPlan(
                 group,
                 key,
@@ -96,8 +102,10 @@ public sealed interface InjectionDecision {
                 options.readiness().orElse(template.readinessOrDefault()),
                 options.applicationPort(),
                 options.metadata(),
+                options.whileLeader(),
                 annotations,
-                Stream.concat(notReadyWarning(key, cluster).stream(), startupWarning(options).stream())
+                Stream.of(notReadyWarning(key, cluster), startupWarning(options), stopTimeWarning)
+                        .flatMap(Optional::stream)
                         .toList());
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,24 +28,31 @@ import org.jspecify.annotations.Nullable;
  * @param applicationPort the application's port: from the annotation, else the first port of the first member
  *     container, else the heartbeat port
  * @param metadata as {@code key=value,key=value}, or empty
+ * @param whileLeader empty if the command always runs
  */
 record MemberOptions(
         Optional<String> cluster,
         Optional<Startup> startup,
         Optional<Readiness> readiness,
         int applicationPort,
-        String metadata) {
+        String metadata,
+        Optional<WhileLeader> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
-    private static final List<String> KNOWN = List.of(
-            MemberPod.CLUSTER_ANNOTATION,
-            MemberPod.CONTAINERS_ANNOTATION,
-            MemberPod.DRAIN_ANNOTATION,
-            MemberPod.LEAD_ANNOTATION,
-            MemberPod.METADATA_ANNOTATION,
-            MemberPod.ON_FENCE_ANNOTATION,
-            MemberPod.PORT_ANNOTATION,
-            MemberPod.READINESS_ANNOTATION,
-            MemberPod.STARTUP_ANNOTATION);
+    private static final List<String> KNOWN = Stream.concat(
+                    CheckAnnotations.KEYS.stream(),
+                    Stream.of(
+                            MemberPod.CLUSTER_ANNOTATION,
+                            MemberPod.CONTAINERS_ANNOTATION,
+                            MemberPod.DRAIN_ANNOTATION,
+                            MemberPod.LEAD_ANNOTATION,
+                            MemberPod.METADATA_ANNOTATION,
+                            MemberPod.ON_FENCE_ANNOTATION,
+                            MemberPod.PORT_ANNOTATION,
+                            MemberPod.READINESS_ANNOTATION,
+                            MemberPod.RUN_ANNOTATION,
+                            MemberPod.STARTUP_ANNOTATION,
+                            MemberPod.STOP_TIME_ANNOTATION))
+            .toList();
 
     static MemberOptions read(Pod pod) throws RefusedException {
         Map<String, String> annotations = new TreeMap<>(MemberPod.annotations(pod));
@@ -53,12 +61,14 @@ record MemberOptions(
         checkOnFence(annotations.get(MemberPod.ON_FENCE_ANNOTATION));
         checkWord(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
         checkWord(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
+        checkWord(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeader.VALUE));
         return new MemberOptions(
                 cluster(pod),
                 word(MemberPod.STARTUP_ANNOTATION, annotations, Startup.values()),
                 word(MemberPod.READINESS_ANNOTATION, annotations, Readiness.values()),
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION)),
-                MetadataAnnotation.checked(annotations.getOrDefault(MemberPod.METADATA_ANNOTATION, "")));
+                MetadataAnnotation.checked(annotations.getOrDefault(MemberPod.METADATA_ANNOTATION, "")),
+                WhileLeader.read(pod));
     }
 
     /** The cluster as written, without surrounding spaces. */
@@ -72,7 +82,8 @@ record MemberOptions(
             if (key.startsWith(PREFIX) && !KNOWN.contains(key) && !key.equals(MemberPod.INJECTED_ANNOTATION)) {
                 throw new RefusedException(
                         Reason.UNKNOWN_ANNOTATION,
-                        "annotation " + key + " is unknown; supported are " + String.join(", ", KNOWN));
+                        "annotation " + key + " is unknown; with this prefix, the names are "
+                                + String.join(", ", KNOWN).replace(PREFIX, ""));
             }
         }
     }
@@ -101,10 +112,10 @@ record MemberOptions(
         }
         String wanted = text.strip();
         String instead = wanted.equals("signal") || wanted.equals("stop")
-                ? ": a sidecar can't signal or stop a process in another container. Let the application read the events"
-                        + " member and fenced of http://127.0.0.1:" + MemberPod.LOCAL_API_PORT
-                        + "/v1/watch, or run it as the command of its own agent (gm join --on-fence " + wanted
-                        + " -- COMMAND), in a pod without the label " + MemberPod.GROUP_LABEL
+                ? ": a sidecar can't signal or stop a process in another container. To run the application only while"
+                        + " the pod leads, use the annotation " + MemberPod.RUN_ANNOTATION + ": " + WhileLeader.VALUE
+                        + ". Otherwise let it read the events member and fenced of http://127.0.0.1:"
+                        + MemberPod.LOCAL_API_PORT + "/v1/watch"
                 : "";
         throw new RefusedException(
                 Reason.INVALID_ANNOTATION,
@@ -169,9 +180,7 @@ record MemberOptions(
     }
 
     private static int firstPort(Pod pod) {
-        List<String> members = MemberPod.memberContainers(pod);
-        return MemberPod.containers(pod).stream()
-                .filter(container -> members.contains(container.getName()))
+        return MemberPod.members(pod).stream()
                 .findFirst()
                 .map(Container::getPorts)
                 .flatMap(ports -> ports.stream().findFirst())

@@ -20,6 +20,9 @@ public final class MemberPod {
     /** Requests injection; its value is the group's name. */
     public static final String GROUP_LABEL = PodRun.GROUP_LABEL;
 
+    /** Set by the operator on the pod that leads; its value is the group's name. */
+    public static final String LEADER_LABEL = ApiGroup.NAME + "/leader";
+
     public static final String CLUSTER_ANNOTATION = ApiGroup.NAME + "/cluster";
     public static final String STARTUP_ANNOTATION = ApiGroup.NAME + "/startup";
     public static final String READINESS_ANNOTATION = ApiGroup.NAME + "/readiness";
@@ -29,6 +32,11 @@ public final class MemberPod {
     public static final String DRAIN_ANNOTATION = ApiGroup.NAME + "/drain";
     public static final String METADATA_ANNOTATION = ApiGroup.NAME + "/metadata";
     public static final String ON_FENCE_ANNOTATION = ApiGroup.NAME + "/on-fence";
+    public static final String STOP_TIME_ANNOTATION = ApiGroup.NAME + "/stop-time";
+    public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
+
+    /** Says when the command runs. The key of the same name in a member's metadata is unrelated. */
+    public static final String RUN_ANNOTATION = ApiGroup.NAME + "/run";
 
     /** Set by the webhook to the injected image. */
     public static final String INJECTED_ANNOTATION = ApiGroup.NAME + "/injected";
@@ -43,6 +51,9 @@ public final class MemberPod {
 
     /** The port on which nodes serve clients. */
     public static final int NODE_PORT = 7700;
+
+    static final String WHILE_LEADER_VARIABLE = "GM_WHILE_LEADER";
+    static final String CHECK_VARIABLE = "GM_CHECK";
 
     private MemberPod() {}
 
@@ -65,6 +76,23 @@ public final class MemberPod {
                 .findFirst();
     }
 
+    /** Whether an injected pod runs its command only while it leads. */
+    public static boolean runsWhileLeader(Pod pod) {
+        return sidecarHas(pod, WHILE_LEADER_VARIABLE);
+    }
+
+    /** Whether the sidecar of an injected pod checks the application. */
+    public static boolean isChecked(Pod pod) {
+        return sidecarHas(pod, CHECK_VARIABLE);
+    }
+
+    /** Unlike annotations, a container's variables can't change. */
+    private static boolean sidecarHas(Pod pod, String variable) {
+        return sidecar(pod).stream()
+                .flatMap(container -> orEmpty(container.getEnv()).stream())
+                .anyMatch(one -> variable.equals(one.getName()));
+    }
+
     /** The cluster of an injected pod. */
     public static Optional<ClusterKey> cluster(Pod pod, String namespace) {
         return Optional.ofNullable(annotations(pod).get(CLUSTER_ANNOTATION))
@@ -78,6 +106,13 @@ public final class MemberPod {
                 Optional.ofNullable(annotations.get(CONTAINERS_ANNOTATION)),
                 Optional.ofNullable(annotations.get(PodRun.DEFAULT_CONTAINER_ANNOTATION)),
                 containers(pod).stream().map(Container::getName).toList());
+    }
+
+    static List<Container> members(Pod pod) {
+        List<String> names = memberContainers(pod);
+        return containers(pod).stream()
+                .filter(container -> names.contains(container.getName()))
+                .toList();
     }
 
     /** Parses a list in an annotation: separated by commas, with optional spaces. */
@@ -105,7 +140,7 @@ public final class MemberPod {
         return pod.getMetadata() == null ? Map.of() : orEmpty(pod.getMetadata().getLabels());
     }
 
-    private static <T> List<T> orEmpty(@Nullable List<T> list) {
+    static <T> List<T> orEmpty(@Nullable List<T> list) {
         return list == null ? List.of() : list;
     }
 

@@ -29,6 +29,11 @@ final class PodRules {
                             + (group.isEmpty() ? "" : ", not " + Refusal.quoted(group))
                             + ": it is the name of a group");
         }
+        if (MemberPod.labels(pod).containsKey(MemberPod.LEADER_LABEL)) {
+            throw new RefusedException(
+                    Reason.INVALID_LABEL,
+                    "label " + MemberPod.LEADER_LABEL + " must be removed: the operator sets it on the pod that leads");
+        }
         PodSpec spec = MemberPod.spec(pod);
         if (Boolean.TRUE.equals(spec.getHostNetwork())) {
             throw new RefusedException(
@@ -51,6 +56,13 @@ final class PodRules {
                         Reason.NAME_TAKEN,
                         field + " has a container " + Refusal.quoted(MemberPod.SIDECAR_NAME)
                                 + " that was not injected: this name is reserved for the sidecar, choose another");
+            }
+            if (Launcher.NAME.equals(container.getName()) || Launcher.isIn(container)) {
+                throw new RefusedException(
+                        Reason.NAME_TAKEN,
+                        field + " has a container " + Refusal.quoted(String.valueOf(container.getName()))
+                                + " with the launcher, but the pod has no sidecar: create the pod from its original"
+                                + " template, not from a copy of a pod");
             }
             Optional<ContainerPort> taken = ports(container)
                     .filter(port -> taken(port.getContainerPort(), protocol(port)))

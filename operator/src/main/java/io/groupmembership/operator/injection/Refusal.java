@@ -18,6 +18,8 @@ public record Refusal(Reason reason, String message) {
         PORT_TAKEN("PortTaken", 422),
         UNKNOWN_ANNOTATION("UnknownAnnotation", 422),
         INVALID_ANNOTATION("InvalidAnnotation", 422),
+        INVALID_LABEL("InvalidLabel", 422),
+        CANNOT_STAND_BY("CannotStandBy", 422),
         AMBIGUOUS_CLUSTER("AmbiguousCluster", 422),
         NO_SUCH_CLUSTER("NoSuchCluster", 422),
         NO_CLUSTER("NoCluster", 403),

@@ -72,6 +72,7 @@ final class SidecarContainer {
                         .withRunAsGroup(user)
                         .endSecurityContext());
         plan.identity().mount().ifPresent(container::addToVolumeMounts);
+        plan.whileLeader().flatMap(WhileLeader::checkCa).ifPresent(container::addToVolumeMounts);
         if (!isEmpty(plan.resources())) {
             container.withResources(plan.resources());
         }
@@ -101,9 +102,15 @@ final class SidecarContainer {
                 value("GM_WHEN_REPLACED", "wait")));
         variables.addAll(plan.identity().settings());
         if (!plan.metadata().isEmpty()) {
-            variables.add(value("GM_METADATA", plan.metadata().replace("$", "$$")));
+            variables.add(literal("GM_METADATA", plan.metadata()));
         }
+        plan.whileLeader().ifPresent(run -> run.settings().forEach((name, text) -> variables.add(literal(name, text))));
         return variables;
+    }
+
+    /** For a user's text, in which Kubernetes must not replace $(NAME). */
+    private static EnvVar literal(String name, String text) {
+        return value(name, text.replace("$", "$$"));
     }
 
     private static EnvVar value(String name, String value) {

@@ -26,6 +26,7 @@ import java.util.UUID;
  * @param containers those of {@code spec.containers}, in order, and the sidecars
  * @param leadsWhenReady whether it may lead its group only while it is ready
  * @param drained whether it should get no more work
+ * @param lead what depends on whether it leads
  * @param waiting what it waits for, if its sidecar has not joined yet
  */
 public record PodInfo(
@@ -48,8 +49,23 @@ public record PodInfo(
         List<ContainerInfo> containers,
         boolean leadsWhenReady,
         boolean drained,
+        LeadInfo lead,
         Optional<WaitingPod> waiting)
         implements SlimInformer.Info {
+    /**
+     * @param runsCommand whether its command runs only while it leads
+     * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
+     * @param label the value of the leader's label
+     */
+    public record LeadInfo(boolean runsCommand, boolean checked, Optional<String> label) {
+        /** Shared by most pods. */
+        public static final LeadInfo NONE = new LeadInfo(false, false, Optional.empty());
+
+        public boolean isLabelled() {
+            return label.isPresent();
+        }
+    }
+
     /** Whether none of its containers will run again. */
     public boolean hasEnded() {
         return phase.equals("Succeeded") || phase.equals("Failed");

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.groupmembership.operator.injection.MemberPod;
 import io.groupmembership.operator.injection.WaitingPod;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.PodInfo.LeadInfo;
 import io.groupmembership.protocol.PodRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,16 @@ final class PodInfoReader {
                 containers(spec, status),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
                 "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)),
+                lead(pod),
                 WaitingPod.of(pod));
+    }
+
+    private static LeadInfo lead(Pod pod) {
+        LeadInfo lead = new LeadInfo(
+                MemberPod.runsWhileLeader(pod),
+                MemberPod.isChecked(pod),
+                Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)));
+        return lead.equals(LeadInfo.NONE) ? LeadInfo.NONE : lead;
     }
 
     private static List<String> ips(PodStatus status) {

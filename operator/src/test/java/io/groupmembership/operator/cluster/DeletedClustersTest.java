@@ -157,6 +157,7 @@ class DeletedClustersTest {
                 List.of(),
                 false,
                 false,
+                PodInfo.LeadInfo.NONE,
                 Optional.empty());
     }
 

@@ -61,6 +61,7 @@ class EvidenceDecisionTest {
                 List.of(containers),
                 false,
                 false,
+                PodInfo.LeadInfo.NONE,
                 Optional.empty());
     }
 

@@ -3,12 +3,14 @@ package io.groupmembership.operator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.groupmembership.crds.ClusterRef;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
@@ -27,11 +29,12 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** From a node's events to the EndpointSlices of the Services that a group names. */
+/** From a node's events to the EndpointSlices of the Services that a group names, and to the leader's label. */
 final class GroupMirrorTest {
     private static final GroupSpec SPEC = GroupSpec.EMPTY.withClusterRef(new ClusterRef("gm", null));
 
@@ -98,16 +101,34 @@ final class GroupMirrorTest {
     }
 
     private void joins(String pod) {
+        joinsWith(pod);
+    }
+
+    /** @param variables of its sidecar */
+    private void joinsWith(String pod, String... variables) {
         Pod created = kubernetes
                 .resource(new PodBuilder()
                         .withNewMetadata()
                         .withNamespace("shop")
                         .withName(pod)
                         .addToLabels(MemberPod.GROUP_LABEL, "orders")
+                        .addToAnnotations(MemberPod.INJECTED_ANNOTATION, "sidecar")
+                        .addToAnnotations(MemberPod.CLUSTER_ANNOTATION, "gm")
                         .endMetadata()
                         .withNewSpec()
+                        .addNewInitContainer()
+                        .withName(MemberPod.SIDECAR_NAME)
+                        .withRestartPolicy("Always")
+                        .withEnv(Stream.of(variables)
+                                .map(name -> new EnvVar(name, "set", null))
+                                .toList())
+                        .endInitContainer()
                         .endSpec()
                         .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
                         .withPodIP("10.0.0.1")
                         .endStatus()
                         .build())
@@ -162,6 +183,7 @@ final class GroupMirrorTest {
                 .getItems()
                 .stream()
                 .flatMap(slice -> slice.getEndpoints().stream())
+                .filter(endpoint -> endpoint.getConditions().getReady())
                 .map(endpoint -> endpoint.getTargetRef().getName())
                 .toList();
     }
@@ -176,6 +198,94 @@ final class GroupMirrorTest {
         leaves("a", 1);
         awaitEndpoints("first", "b");
         awaitEndpoints("all", "b");
+    }
+
+    @Test
+    void aStandbyGetsNoTraffic() {
+        joinsWith("a", "GM_WHILE_LEADER");
+        joinsWith("b", "GM_WHILE_LEADER");
+        joins("plain");
+        awaitEndpoints("all", "a", "plain");
+
+        leaves("a", 1);
+
+        awaitEndpoints("all", "b", "plain");
+    }
+
+    @Test
+    void aLeaderWithACheckGetsTrafficOnlyWhileItPasses() {
+        joinsWith("a", "GM_WHILE_LEADER", "GM_CHECK");
+        awaitEndpoints("first", "a");
+
+        view++;
+        node.send("event: view\nid: " + (view + 1) + "\ndata: {\"namespace\":\"shop\",\"group\":\"orders\",\"view\":"
+                + view
+                + ",\"joined\":[],\"left\":[],\"amended\":[{\"memberId\":\"a\",\"incarnation\":1,\"ready\":false,"
+                + "\"leadOrder\":1,\"metadata\":{\"kubernetes.io/pod-uid\":\""
+                + pod("a").get().getMetadata().getUid()
+                + "\"}}]}\n\n");
+
+        awaitEndpoints("first");
+        awaitEndpoints("all");
+        awaitLabelled("a");
+    }
+
+    private PodResource pod(String name) {
+        return kubernetes.pods().inNamespace("shop").withName(name);
+    }
+
+    private void awaitLabelled(String... pods) {
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(kubernetes
+                                .pods()
+                                .inNamespace("shop")
+                                .withLabel(MemberPod.LEADER_LABEL, "orders")
+                                .list()
+                                .getItems())
+                        .extracting(pod -> pod.getMetadata().getName())
+                        .containsExactly(pods));
+    }
+
+    @Test
+    void theLabelFollowsTheLead() {
+        joins("a");
+        joins("b");
+        awaitLabelled("a");
+
+        leaves("a", 1);
+        awaitLabelled("b");
+
+        leaves("b", 2);
+        awaitLabelled();
+    }
+
+    @Test
+    void theLabelIsRemovedFromAPodThatDoesNotLead() {
+        joins("a");
+        joins("b");
+        awaitLabelled("a");
+
+        pod("b").edit(pod -> pod.edit()
+                .editMetadata()
+                .addToLabels(MemberPod.LEADER_LABEL, "orders")
+                .endMetadata()
+                .build());
+
+        awaitLabelled("a");
+    }
+
+    @Test
+    void aLeaderThatLosesTheLabelOfItsGroupLosesTheOtherToo() {
+        joins("a");
+        awaitLabelled("a");
+
+        pod("a").edit(pod -> pod.edit()
+                .editMetadata()
+                .removeFromLabels(MemberPod.GROUP_LABEL)
+                .endMetadata()
+                .build());
+
+        awaitLabelled();
     }
 
     @Test

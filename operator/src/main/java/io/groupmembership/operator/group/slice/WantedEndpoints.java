@@ -19,13 +19,20 @@ import java.util.function.Function;
  * <p>Members report their own pod, so the pod must match: same UID, same name as the member, in the group's namespace,
  * labelled with the group, and not ended. Addresses come from the pod, never from the member. Members that are not
  * pods, or whose pods are unknown, have no endpoint.
+ *
+ * <p>Kubernetes considers a standby ready, but it listens on nothing. So a pod that runs its command only while it leads
+ * serves only then, and only while its check passes.
  */
 public final class WantedEndpoints {
     private WantedEndpoints() {}
 
     /** @param pods finds a labelled pod by its UID */
     public static SequencedMap<SliceSet, SequencedMap<UUID, SliceEndpoint>> of(
-            ServiceInfo service, GroupKey group, List<MirroredMember> members, Function<UUID, Optional<PodInfo>> pods) {
+            ServiceInfo service,
+            GroupKey group,
+            List<MirroredMember> members,
+            Optional<MirroredMember> leader,
+            Function<UUID, Optional<PodInfo>> pods) {
         SequencedMap<SliceSet, SequencedMap<UUID, SliceEndpoint>> wanted = new LinkedHashMap<>();
         Map<List<SlicePort>, List<SlicePort>> shared = new LinkedHashMap<>();
         for (MirroredMember member : members) {
@@ -33,11 +40,14 @@ public final class WantedEndpoints {
             if (pod.isPresent()) {
                 List<SlicePort> ports = ports(service, pod.get());
                 List<SlicePort> same = shared.computeIfAbsent(ports, first -> first);
+                boolean serving = pod.get().ready() && runsCommand(pod.get(), member, leader);
                 for (AddressType type : service.types()) {
                     address(pod.get(), type)
                             .ifPresent(address -> wanted.computeIfAbsent(
                                             new SliceSet(type, same), set -> new LinkedHashMap<>())
-                                    .put(pod.get().uid(), endpoint(service, pod.get(), address, member.isDrained())));
+                                    .put(
+                                            pod.get().uid(),
+                                            endpoint(service, pod.get(), address, serving, member.isDrained())));
                 }
             }
         }
@@ -64,6 +74,13 @@ public final class WantedEndpoints {
                 && !pod.hasEnded();
     }
 
+    private static boolean runsCommand(PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
+        boolean leads =
+                leader.filter(one -> one.incarnation() == member.incarnation()).isPresent();
+        return !pod.lead().runsCommand()
+                || (leads && (member.isReady() || !pod.lead().checked()));
+    }
+
     /** Omits ports whose name no container has, as Kubernetes does. */
     private static List<SlicePort> ports(ServiceInfo service, PodInfo pod) {
         List<SlicePort> ports = new ArrayList<>(service.ports().size());
@@ -83,8 +100,8 @@ public final class WantedEndpoints {
         return pod.ips().stream().filter(ip -> AddressType.of(ip) == type).findFirst();
     }
 
-    private static SliceEndpoint endpoint(ServiceInfo service, PodInfo pod, String address, boolean drained) {
-        boolean serving = pod.ready();
+    private static SliceEndpoint endpoint(
+            ServiceInfo service, PodInfo pod, String address, boolean serving, boolean drained) {
         return new SliceEndpoint(
                 Optional.of(pod.uid()),
                 pod.name(),

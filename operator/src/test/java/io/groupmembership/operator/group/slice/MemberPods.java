@@ -78,6 +78,7 @@ final class MemberPods {
                                 new ContainerInfo.PortInfo("dns", 53, "UDP")))),
                 false,
                 false,
+                PodInfo.LeadInfo.NONE,
                 Optional.empty());
     }
 
@@ -102,6 +103,7 @@ final class MemberPods {
                 pod.containers(),
                 pod.leadsWhenReady(),
                 pod.drained(),
+                pod.lead(),
                 Optional.empty());
     }
 
@@ -126,6 +128,7 @@ final class MemberPods {
                 pod.containers(),
                 pod.leadsWhenReady(),
                 pod.drained(),
+                pod.lead(),
                 Optional.empty());
     }
 }

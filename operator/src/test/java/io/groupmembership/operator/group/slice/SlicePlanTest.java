@@ -36,7 +36,7 @@ final class SlicePlanTest {
         return SlicePlan.of(
                 service,
                 CLUSTER,
-                WantedEndpoints.of(service, ORDERS, pods.members(), pods::byUid),
+                WantedEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid),
                 List.copyOf(slices.values()));
     }
 
@@ -301,7 +301,7 @@ final class SlicePlanTest {
 
     private void checkEndpoints() {
         Map<SliceSet, Map<UUID, SliceEndpoint>> wanted = new HashMap<>();
-        WantedEndpoints.of(service, ORDERS, pods.members(), pods::byUid)
+        WantedEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid)
                 .forEach((set, endpoints) -> wanted.put(set, new HashMap<>(endpoints)));
         Map<SliceSet, Map<UUID, SliceEndpoint>> found = new LinkedHashMap<>();
         Set<UUID> seen = new HashSet<>();

@@ -25,7 +25,7 @@ final class WantedEndpointsTest {
     private final MemberPods pods = new MemberPods();
 
     private SequencedMap<SliceSet, SequencedMap<UUID, SliceEndpoint>> wanted(ServiceInfo service) {
-        return WantedEndpoints.of(service, ORDERS, pods.members(), pods::byUid);
+        return WantedEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid);
     }
 
     private SliceEndpoint only(ServiceInfo service) {
@@ -96,13 +96,13 @@ final class WantedEndpointsTest {
                 MemberPods.named(pod, "shop", "orders-0", "carts", "", ""),
                 MemberPods.with(pod, true, false, "Succeeded"),
                 MemberPods.with(pod, true, false, "Failed"))) {
-            assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, uid -> Optional.of(other)))
+            assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, Optional.empty(), uid -> Optional.of(other)))
                     .as(other.toString())
                     .isEmpty();
         }
-        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, uid -> Optional.of(pod)))
+        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, Optional.empty(), uid -> Optional.of(pod)))
                 .hasSize(1);
-        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, uid -> Optional.empty()))
+        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, Optional.empty(), uid -> Optional.empty()))
                 .isEmpty();
     }
 
@@ -110,7 +110,8 @@ final class WantedEndpointsTest {
     void aPlainProcessIsNoEndpoint() {
         List<MirroredMember> members = List.of(new MirroredMember("plain", 1, Optional.empty()));
 
-        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, pods::byUid)).isEmpty();
+        assertThat(WantedEndpoints.of(ipv4(), ORDERS, members, Optional.empty(), pods::byUid))
+                .isEmpty();
     }
 
     @Test

@@ -171,14 +171,18 @@ final class Namespace implements AutoCloseable {
     }
 
     void signal(String pod, String container, String signal) {
+        kubernetes.onServer("ctr", "-n", "k8s.io", "task", "kill", "-s", signal, containerId(pod, container));
+    }
+
+    /** As containerd names it. */
+    String containerId(String pod, String container) {
         PodStatus of = client().pods().inNamespace(name).withName(pod).get().getStatus();
         String id = Stream.concat(of.getInitContainerStatuses().stream(), of.getContainerStatuses().stream())
                 .filter(status -> status.getName().equals(container))
                 .findFirst()
                 .orElseThrow()
                 .getContainerID();
-        kubernetes.onServer(
-                "ctr", "-n", "k8s.io", "task", "kill", "-s", signal, id.substring("containerd://".length()));
+        return id.substring("containerd://".length());
     }
 
     @Override

@@ -1,0 +1,19 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: worker-1
+  labels:
+    groupmembership.io/group: jobs
+  annotations:
+    groupmembership.io/run: while-leader
+    groupmembership.io/injected: docker.io/groupmembership/sidecar:1
+    groupmembership.io/cluster: shop/main
+spec:
+  initContainers:
+    - name: groupmembership
+      image: docker.io/groupmembership/sidecar:1
+      restartPolicy: Always
+  containers:
+    - name: app
+      image: shop/worker:1
+      command: [/worker]
