@@ -112,6 +112,10 @@ public final class AgentProcess implements Started.Part {
         return id;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** The incarnation that the agent said last that it has; waits for the first. */
     public long incarnation() {
         return incarnationAfter(0);

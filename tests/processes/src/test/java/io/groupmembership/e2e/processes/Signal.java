@@ -1,8 +1,10 @@
 package io.groupmembership.e2e.processes;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Sends a signal to one process. */
+/** Sends a signal to processes. */
 public enum Signal {
     STOP,
     CONT,
@@ -16,5 +18,12 @@ public enum Signal {
         if (kill.waitFor() != 0) {
             throw new IOException("process " + pid + " can't be sent " + name());
         }
+    }
+
+    /** Signals them within microseconds of each other. Some may have ended already. */
+    void to(List<Long> pids) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -" + name() + " \"$@\"", "sh"));
+        pids.forEach(pid -> command.add(pid.toString()));
+        Tool.status(command.toArray(String[]::new));
     }
 }
