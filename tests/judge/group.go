@@ -8,10 +8,13 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Who is in a group. Each join and each leave makes the next view.
+// Who is in a group. Each join and each leave makes the next view. The oldest member leads, with its incarnation
+// as the token, and only the leader's write changes the group's key.
 type membership struct {
 	view    int64
 	members string // "a:3 b:5", by name; an incarnation that nobody was told is 0
+	order   string // "b a", as they joined
+	value   string
 }
 
 var group = porcupine.Model{
@@ -20,6 +23,10 @@ var group = porcupine.Model{
 	DescribeOperation: func(_, output any) string {
 		o := output.(operation)
 		switch {
+		case o.Kind == "put-if-leader":
+			return fmt.Sprintf("put %s if %d leads -> refused %t, unknown %t", o.Value, o.Token, o.Refused, o.isUnknown())
+		case o.Kind == "get-led":
+			return "get -> " + o.Value
 		case o.isUnknown():
 			return fmt.Sprintf("%s %s -> ?", o.Kind, o.Member)
 		case o.Kind == "view":
@@ -42,7 +49,7 @@ func stepGroup(now membership, o operation) (bool, any) {
 			return o.isUnknown(), now
 		}
 		members[o.Member] = o.Incarnation
-		next := membership{now.view + 1, written(members)}
+		next := membership{now.view + 1, written(members), strings.TrimSpace(now.order + " " + o.Member), now.value}
 		return o.isUnknown() || o.View == next.view, next
 	case "leave":
 		leaves := in && incarnation == o.Incarnation
@@ -53,8 +60,18 @@ func stepGroup(now membership, o operation) (bool, any) {
 			return true, now
 		}
 		delete(members, o.Member)
-		next := membership{now.view + 1, written(members)}
+		order := strings.TrimSpace(strings.Replace(" "+now.order+" ", " "+o.Member+" ", " ", 1))
+		next := membership{now.view + 1, written(members), order, now.value}
 		return o.isUnknown() || o.View == next.view, next
+	case "get-led":
+		return o.Value == now.value, now
+	case "put-if-leader":
+		oldest, _, _ := strings.Cut(now.order, " ")
+		leads := oldest != "" && members[oldest] == o.Token
+		if leads {
+			now.value = o.Value
+		}
+		return o.isUnknown() || leads != o.Refused, now
 	}
 	return false, now
 }

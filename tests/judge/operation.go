@@ -15,7 +15,7 @@ import (
 type operation struct {
 	Client int    `json:"client"`
 	On     string `json:"on"`   // the key, or the group
-	Kind   string `json:"kind"` // get, put, create, swap, delete; join, leave, view
+	Kind   string `json:"kind"` // get, put, create, swap, delete; join, leave, view, put-if-leader, get-led
 	Call   int64  `json:"call"` // nanoseconds
 	// 0 where the client was never told what came of it
 	Return int64 `json:"return"`
@@ -31,6 +31,9 @@ type operation struct {
 	Incarnation int64            `json:"incarnation,omitempty"`
 	View        int64            `json:"view,omitempty"`    // join, leave: the number of the view that it made; view: what was read
 	Members     map[string]int64 `json:"members,omitempty"` // view: the incarnations by memberId
+
+	// Of the key that a group's leaders write: put-if-leader and get-led. They also use Value and Refused.
+	Token int64 `json:"token,omitempty"`
 }
 
 func (o operation) isUnknown() bool { return o.Return == 0 }
@@ -78,7 +81,7 @@ func subjects(operations []operation) []subject {
 		var model porcupine.Model
 		var name string
 		switch o.Kind {
-		case "join", "leave", "view":
+		case "join", "leave", "view", "put-if-leader", "get-led":
 			model, name = group, "group "+o.On
 		case "get", "put", "create", "swap", "delete":
 			model, name = register, "key "+o.On
@@ -92,7 +95,11 @@ func subjects(operations []operation) []subject {
 		}
 		end := o.Return
 		if o.isUnknown() {
-			if o.Kind == "get" || o.Kind == "view" {
+			if o.Kind == "get" || o.Kind == "view" || o.Kind == "get-led" {
+				continue
+			}
+			// No read has returned its value, so it may as well come last. Leaving it out keeps the search small.
+			if o.Kind == "put-if-leader" && o.Version == 0 {
 				continue
 			}
 			end = math.MaxInt64

@@ -5,14 +5,19 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.e2e.chaos.Caller.Outcome;
 import io.groupmembership.e2e.client.Group;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Joins members of a group, has them leave, and reads its view; the group is another every few seconds. */
+/**
+ * Joins members of a group, has them leave, and reads its view. It also writes a key with the tokens of current, former
+ * and future leaders, and reads it. The group is another every few seconds.
+ */
 final class GroupClient implements Client {
     private static final Duration EPOCH = Duration.ofSeconds(8);
     private static final List<String> TYPE = List.of("Content-Type", "application/json");
@@ -26,7 +31,12 @@ final class GroupClient implements Client {
     private final String address;
     private final long beginNanos = System.nanoTime();
     private final Map<String, Long> mine = new LinkedHashMap<>();
+
+    /** The tokens of the leaders that it has seen, the latest last. */
+    private final List<Long> leaders = new ArrayList<>();
+
     private String group = "";
+    private long values;
     private long members;
 
     /**
@@ -48,6 +58,12 @@ final class GroupClient implements Client {
         if (!now.equals(group)) {
             group = now;
             mine.clear();
+            leaders.clear();
+        }
+        if (!leaders.isEmpty() && random.nextInt(3) == 0) {
+            putIfLeader();
+            getLed();
+            return;
         }
         int die = random.nextInt(100);
         // one stays, so that the group is not forgotten
@@ -102,6 +118,36 @@ final class GroupClient implements Client {
         }
     }
 
+    private void putIfLeader() throws IOException, InterruptedException {
+        long token = switch (random.nextInt(4)) {
+            case 0 -> leaders.get(random.nextInt(leaders.size()));
+            case 1 -> mine.values().stream().findFirst().orElse(leaders.getLast());
+            default -> leaders.getLast();
+        };
+        Operation operation =
+                Operation.begin(client, group, "put-if-leader").withToken(token).ofValue(Caller.name(client, ++values));
+        byte[] body = operation.value().getBytes(StandardCharsets.UTF_8);
+        switch (caller.write("PUT", path() + "/if-leader/" + token + "/kv/led/" + group, body, List.of())) {
+            case Outcome.Answered answer -> {
+                KeyClient.expect(answer, 200, 201, 409);
+                history.add(
+                        answer.status() == 409
+                                ? operation.refused(0)
+                                : operation.done(operation.value(), answer.version()));
+            }
+            case Outcome.Unknown _ -> history.add(operation);
+            case Outcome.NotDone _ -> {}
+        }
+    }
+
+    private void getLed() throws IOException, InterruptedException {
+        Operation operation = Operation.begin(client, group, "get-led");
+        if (caller.read("/v1/namespaces/default/kv/led/" + group) instanceof Outcome.Answered answer) {
+            KeyClient.expect(answer, 200, 404);
+            history.add(operation.done(answer.status() == 200 ? answer.text() : "", answer.version()));
+        }
+    }
+
     private void view() throws IOException, InterruptedException {
         Operation operation = Operation.begin(client, group, "view");
         if (caller.read(path()) instanceof Outcome.Answered answer) {
@@ -112,6 +158,7 @@ final class GroupClient implements Client {
                 JsonNode view = answer.json();
                 incarnations.putAll(Group.incarnations(view));
                 number = view.path("view").asLong();
+                incarnations.values().stream().min(Long::compare).ifPresent(leaders::add);
             }
             history.add(operation.viewed(number, incarnations));
         }

@@ -63,6 +63,15 @@ class JudgeIT {
                 "a member that is gone and nobody took out; join x 7@1 | join y 8@2 | view 3 y=8; false",
                 "a view of another incarnation; join x 7@1 | view 1 x=9; false",
                 "a leave that did not find a member; join x 7@1 | leave x 7@0 !; false",
+                "a leader's write; join x 7@1 | join y 8@2 | put-if-leader:7 a 1 | get-led a 1; true",
+                "a stale write that was accepted; join x 7@1 | join y 8@2 | leave x 7@3 | put-if-leader:7 a 1; false",
+                "one that was refused; join x 7@1 | leave x 7@2 | put-if-leader:7 a 0 ! | get-led - 0; true",
+                "one that was refused and is read; join x 7@1 | leave x 7@2 | put-if-leader:7 a 0 ! | get-led a 1; false",
+                "one without an answer that is read; join x 7@1 | leave x 7@2 | put-if-leader:7 a ? | get-led a 1; false",
+                "a write without an answer, in time; join x 7@1 | put-if-leader:7 a ? | leave x 7@2 | get-led a 1; true",
+                "a write of the next in line; join y 7@1 | join x 8@2 | put-if-leader:8 a 1; false",
+                "a successor's write; join x 7@1 | join y 8@2 | leave x 7@3 | put-if-leader:8 a 1; true",
+                "a leader's write that was refused; join x 7@1 | put-if-leader:7 a 0 !; false",
             })
     void itDetectsHistoriesThatAreNotLinearizable(String what, String operations, boolean linearizable)
             throws Exception {
@@ -108,7 +117,9 @@ class JudgeIT {
             };
         }
         String value = words[1].equals("-") ? "" : words[1];
-        Operation of = begun.ofValue(value).expecting(kind.length > 1 ? Long.parseLong(kind[1]) : 0);
+        long condition = kind.length > 1 ? Long.parseLong(kind[1]) : 0;
+        Operation of =
+                (kind[0].equals("swap") ? begun.expecting(condition) : begun.withToken(condition)).ofValue(value);
         return switch (words[words.length - 1]) {
             case "?" -> of;
             case "!" -> of.refused(Long.parseLong(numbers[0]));

@@ -25,6 +25,7 @@ final class Operation {
     private long incarnation;
     private long view;
     private Map<String, Long> members = Map.of();
+    private long token;
 
     private Operation(int client, String on, String kind) {
         this.client = client;
@@ -53,6 +54,11 @@ final class Operation {
         return this;
     }
 
+    Operation withToken(long fencingToken) {
+        token = fencingToken;
+        return this;
+    }
+
     String value() {
         return value;
     }
@@ -62,7 +68,7 @@ final class Operation {
     }
 
     boolean isRead() {
-        return kind.equals("get") || kind.equals("view");
+        return kind.equals("get") || kind.equals("view") || kind.equals("get-led");
     }
 
     // ---- how it ended, now

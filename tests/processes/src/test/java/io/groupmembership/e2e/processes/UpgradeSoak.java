@@ -1,10 +1,12 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.groupmembership.client.KeyValues;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.NodeApi;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -207,6 +210,52 @@ class UpgradeSoak {
         assertThat(Group.incarnations(mixed.group().view())).isEqualTo(mixedBefore);
         assertThat(Group.incarnations(alone.group().view())).isEqualTo(aloneBefore);
         assertThat(alone.newViolations()).isEmpty();
+    }
+
+    @Test
+    void noMixWithOlderNodesIgnoresTheConditionOfALeadersWrite() throws Exception {
+        Path state = directory.resolve("conditions");
+        ProcessCluster released = launch(ProcessCluster.ofBuild(SECOND, state)).startAll();
+        ProcessCluster today = launch(ProcessCluster.open(state));
+        NodeApi first = released.apis().getFirst();
+        long token = new Group(all, "jobs").withPolicy(Group.PATIENT).join(first, "a", site.address(), "tcp");
+        String leader = "jobs:" + token;
+        assertThat(first.putText(KEY, "before").status()).isEqualTo(201);
+
+        assertRefused(first, "too old for --if-leader", "put", "upgrade", "after", "--if-leader", leader);
+        assertRefused(first, "too old for --if-leader", "delete", "upgrade", "--if-leader", leader);
+        assertRefused(first, "too old for --values", "list", "--values");
+        assertRefused(first, "too old for gm kv watch", "watch", "upgrade");
+        assertRefused(first, "too old for gm kv watch", "watch", "missing");
+        assertRefused(first, "too old for gm kv watch", "watch", "--prefix");
+        KeyValues old = KeyValues.ofNodes(List.of(first.base()), "default");
+        assertThatThrownBy(() -> old.ifLeader("jobs", token).delete("upgrade")).hasMessageContaining("too old");
+        assertThatThrownBy(() -> old.list("")).hasMessageContaining("too old");
+
+        for (String nodeId : released.runningNodeIds()) {
+            if (!today.runningNodeIds().isEmpty()) {
+                assertRefused(
+                        today.apis().getFirst(), "older release", "put", "upgrade", "after", "--if-leader", leader);
+            }
+            released.terminate(nodeId);
+            released.exitStatus(nodeId);
+            today.start(nodeId);
+            awaitReady(today.api(nodeId), nodeId);
+        }
+
+        KeyValues keys = KeyValues.ofNodes(List.of(first.base()), "default").withTimeout(Nodes.LIMIT);
+        assertThat(keys.get("upgrade").orElseThrow().text()).isEqualTo("before");
+        keys.ifLeader("jobs", token).put("upgrade", new byte[0]);
+        assertFormatLevel(5);
+    }
+
+    private static void assertRefused(NodeApi node, String reason, String... kvArguments) throws Exception {
+        GmRun run = GmRun.of(
+                directory,
+                Map.of("GM_SERVER", node.base().toString()),
+                Stream.concat(Stream.of("kv"), Stream.of(kvArguments)).toArray(String[]::new));
+        assertThat(run.status()).as("%s", run).isNotZero();
+        assertThat(run.err()).contains(reason);
     }
 
     private ProcessCluster launch(ProcessCluster cluster) {
