@@ -139,7 +139,8 @@ public class WatchRoutes {
         KeyStream stream = new KeyStream(http, context);
         keyWatchers.add(stream, new KeyCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
-        http.response().closeHandler(_ -> end.run()).exceptionHandler(_ -> end.run());
+        // a close handler of the response would be replaced by the first end handler
+        http.addEndHandler(_ -> end.run());
         endWhenWithdrawn(http, end);
         if (http.response().closed()) {
             end.run();

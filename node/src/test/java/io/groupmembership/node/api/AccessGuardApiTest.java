@@ -2,14 +2,17 @@ package io.groupmembership.node.api;
 
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.watch.WatchStats;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import io.restassured.RestAssured;
 import io.restassured.path.json.JsonPath;
 import io.restassured.response.Response;
 import io.restassured.specification.RequestSpecification;
@@ -17,6 +20,10 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +42,9 @@ class AccessGuardApiTest {
 
     @Inject
     Router router;
+
+    @Inject
+    WatchStats watchStats;
 
     @Test
     void everyOperationOfTheDescriptionIsGuarded() {
@@ -161,6 +171,23 @@ class AccessGuardApiTest {
                 .statusCode(403)
                 .body("detail", containsString("list keys"));
         with("writer-token").get(keys + "?values=true").then().statusCode(200);
+    }
+
+    @Test
+    void anAuthorizedWatcherOfAKeyIsForgottenWhenItDisconnects() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), RestAssured.port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream()
+                    .write(("GET /v1/namespaces/shop/kv/a?watch=true HTTP/1.1\r\nHost: test\r\n"
+                                    + "Authorization: Bearer reader-token\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readNBytes(12))
+                    .asString(StandardCharsets.US_ASCII)
+                    .endsWith("200");
+            assertThat(watchStats.watchers()).isPositive();
+        }
+
+        await().until(() -> watchStats.watchers() == 0);
     }
 
     @Test
