@@ -26,8 +26,8 @@ const (
 
 // variant says how a cluster differs from one in plain text whose nodes use both of Java's compilers, as on a server.
 type variant struct {
-	title                     string
-	secure, firstCompilerOnly bool
+	title                           string
+	secure, firstCompilerOnly, fast bool
 }
 
 type gmCluster struct {
@@ -50,6 +50,9 @@ func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error)
 	up := exec.Command(launcher, "up", "--data", c.data, "--base-port", strconv.Itoa(port))
 	if kind.secure {
 		up.Args = append(up.Args, "--tls")
+	}
+	if kind.fast {
+		up.Args = append(up.Args, "--fast")
 	}
 	level := "4"
 	if kind.firstCompilerOnly {

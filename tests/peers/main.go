@@ -15,10 +15,11 @@ import (
 	"slices"
 	"time"
 
+	"go.etcd.io/etcd/etcdctl/v3/ctlv3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 )
 
-var parts = []string{"speed", "members", "failover"}
+var parts = []string{"speed", "members", "failover", "lock"}
 
 type settings struct {
 	gm, before, java, zooKeeper string
@@ -31,6 +32,11 @@ type settings struct {
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "etcd" {
 		etcdmain.Main(os.Args[1:])
+		return
+	}
+	if len(os.Args) > 1 && os.Args[1] == "etcdctl" {
+		os.Args = os.Args[1:]
+		ctlv3.MustStart()
 		return
 	}
 	with, err := parse(os.Args[1:])
@@ -98,6 +104,11 @@ func compare(with settings) error {
 	etcd, err := startEtcd(here)
 	if err != nil {
 		return err
+	}
+	if slices.Contains(with.parts, "lock") {
+		if err := compareLocks(here, etcd, with); err != nil || len(with.parts) == 1 {
+			return err
+		}
 	}
 	zooKeeper, err := startZooKeeper(here, with.java, with.zooKeeper)
 	if err != nil {

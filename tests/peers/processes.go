@@ -19,6 +19,7 @@ type workspace struct {
 	directory string
 	lock      sync.Mutex
 	processes []*process
+	cleanUps  []func()
 }
 
 type process struct {
@@ -54,9 +55,18 @@ func (w *workspace) start(command *exec.Cmd) (*process, error) {
 	return started, nil
 }
 
+func (w *workspace) beforeClose(cleanUp func()) {
+	w.lock.Lock()
+	defer w.lock.Unlock()
+	w.cleanUps = append(w.cleanUps, cleanUp)
+}
+
 // close keeps the lock, so that nothing starts afterwards.
 func (w *workspace) close() {
 	w.lock.Lock()
+	for _, cleanUp := range w.cleanUps {
+		cleanUp()
+	}
 	var all sync.WaitGroup
 	for _, each := range w.processes {
 		all.Go(each.stop)
