@@ -43,6 +43,7 @@
     <stork.version>2.7.9</stork.version>
     <spring-boot.version>4.0.0</spring-boot.version>
     <spring-cloud.version>5.0.0</spring-cloud.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.0</jspecify.version>
     <lit-html.version>3.3.1</lit-html.version>
@@ -117,6 +118,7 @@
       <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>${spring-cloud.version}</version></dependency>
+      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>${lit-html.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

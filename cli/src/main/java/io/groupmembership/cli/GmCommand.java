@@ -4,6 +4,7 @@ import io.groupmembership.cli.backup.BackupCommand;
 import io.groupmembership.cli.backup.RestoreCommand;
 import io.groupmembership.cli.certs.CertsCommand;
 import io.groupmembership.cli.check.CheckCommand;
+import io.groupmembership.cli.dns.DnsCommand;
 import io.groupmembership.cli.groups.DrainCommand;
 import io.groupmembership.cli.groups.ExplainCommand;
 import io.groupmembership.cli.groups.GroupsCommand;
@@ -106,6 +107,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("groups", () -> GroupsCommand.commandLine(invocation));
         commands.put("members", () -> new MembersCommand(invocation));
         commands.put("watch", () -> new WatchCommand(invocation));
+        commands.put("dns", () -> new DnsCommand(invocation));
         commands.put("ui", () -> new UiCommand(invocation));
         commands.put("nodes", () -> NodesChanges.below(new NodesCommand(invocation), invocation));
         commands.put("explain", () -> new ExplainCommand(invocation));

@@ -20,6 +20,7 @@ final class HelpExamples {
             Map.entry("groups delete", "payments"),
             Map.entry("members", "payments -o wide"),
             Map.entry("watch", "payments"),
+            Map.entry("dns", "--listen 127.0.0.1:8053"),
             Map.entry("ui", "--kubernetes demo --service-account gm"),
             Map.entry("nodes", "--server 10.0.0.1:7700"),
             Map.entry("nodes form", "node-1 --at 10.0.0.1:7740"),

@@ -28,6 +28,7 @@ final class ArchitectureTest {
                         "com.sun.net.httpserver..",
                         "com.fasterxml.jackson..",
                         "picocli..",
+                        "org.xbill.DNS",
                         "org.jspecify..")
                 .check(CLI);
     }

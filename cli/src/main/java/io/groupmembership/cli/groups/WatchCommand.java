@@ -5,12 +5,16 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
+import io.groupmembership.cli.http.Answer;
+import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.FollowedStream;
 import io.groupmembership.cli.http.FollowedStream.SseEvent;
 import io.groupmembership.cli.http.NamespaceOption;
+import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.protocol.api.View;
@@ -20,8 +24,11 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +41,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "-o json prints the data of each event on one line.",
-            "With -l every view still gets a line, which lists only matching members that joined or left."
+            "With -l every view still gets a line, which lists only matching members that joined or left.",
+            "--exec runs COMMAND at the start and after changes, one run at a time, and repeats a run that fails."
         })
 public final class WatchCommand implements Callable<Integer> {
     /** Long enough for a cluster to restart, so that the watch continues. */
@@ -65,6 +73,20 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--events", paramLabel = "N", description = "Stop after this many events.")
     private long events = Long.MAX_VALUE;
 
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description =
+                    "Instead of printing, run this shell command with the whole view as JSON on its standard input.")
+    private Optional<String> hook = Optional.empty();
+
+    @Option(
+            names = "--exec-timeout",
+            paramLabel = "TIME",
+            converter = DurationText.class,
+            description = "Kill a run after this time (default 1m).")
+    private Duration hookLimit = Duration.ofMinutes(1);
+
     private long seen;
 
     public WatchCommand(Invocation invocation) {
@@ -76,21 +98,60 @@ public final class WatchCommand implements Callable<Integer> {
         if (group.isEmpty() && selector.isGiven()) {
             throw new CliFailure(ExitCode.USAGE, "-l selects members of one group: name the GROUP");
         }
+        if (hook.isPresent() && (group.isEmpty() || hook.get().isBlank() || !from.isEmpty())) {
+            throw new CliFailure(
+                    ExitCode.USAGE, "--exec requires a GROUP and a COMMAND, and can't be combined with --from");
+        }
         Request request = selector.apply(group.map(name ->
                         Request.get(ApiPath.group(namespace.namespace(), name)).query("watch", "true"))
                 .orElse(Request.get(ApiPath.WATCH)));
         ServerOptions.Target target = servers.target(invocation);
+        if (hook.isPresent()) {
+            runHook(target, request, group.orElseThrow());
+            return ExitCode.OK;
+        }
         if (invocation.out() instanceof StandardOutput output) {
             output.endProcessWithReader();
         }
-        new FollowedStream(
-                        target.connector(),
-                        target.servers(),
-                        OUTAGE_LIMIT,
-                        from,
-                        remark -> invocation.err().println(remark))
-                .follow(request, this::show);
+        stream(target, OUTAGE_LIMIT).follow(request, this::show);
         return ExitCode.OK;
+    }
+
+    private FollowedStream stream(ServerOptions.Target target, Duration outageLimit) {
+        return new FollowedStream(target.connector(), target.servers(), outageLimit, from, invocation.err()::println);
+    }
+
+    /** A hook keeps a balancer's settings up to date, so it outlasts any outage. */
+    private void runHook(ServerOptions.Target target, Request watch, String name) throws InterruptedException {
+        ApiClient client = new ApiClient(target.connector(), target.servers(), servers.timeout());
+        ViewHook runs =
+                new ViewHook(hook.orElseThrow(), hookLimit, () -> latestView(client, name), invocation.err()::println);
+        FutureTask<Void> following = new FutureTask<>(() -> {
+            try {
+                stream(target, Duration.ofDays(36_500)).follow(watch, _ -> {
+                    runs.changed();
+                    return ++seen < events;
+                });
+                return null;
+            } finally {
+                runs.end();
+            }
+        });
+        Thread.ofPlatform().daemon().start(following);
+        runs.run();
+        try {
+            following.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof CliFailure failure ? failure : new IllegalStateException(e.getCause());
+        }
+    }
+
+    /** A group that does not exist is empty, as in its stream. */
+    private byte[] latestView(ApiClient client, String name) {
+        Answer answer = client.send(selector.apply(Request.get(ApiPath.group(namespace.namespace(), name))));
+        return answer.status() == 404 && Refusal.problem(answer).isPresent()
+                ? Json.write(new View(namespace.namespace(), name, 0, null, List.of()))
+                : Refusal.orAnswer(answer).body();
     }
 
     private boolean show(SseEvent event) {

@@ -1,0 +1,160 @@
+package io.groupmembership.cli.dns;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/**
+ * Serves DNS on one port, by UDP and TCP. Other clients than the allowed ones get no answer at all, and neither do
+ * queries beyond the limits: clients repeat them.
+ */
+final class DnsServer implements AutoCloseable {
+    private static final int MAX_QUERIES = 1_024;
+    private static final int MAX_CONNECTIONS = 128;
+    private static final int LONGEST_QUERY = 4_096;
+
+    /** For one query with its response, and the wait before it. */
+    private static final Duration TCP_LIMIT = Duration.ofSeconds(10);
+
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
+
+    private final Responder responder;
+    private final Predicate<InetAddress> allowed;
+    private final DatagramSocket udp;
+    private final ServerSocket tcp;
+    private final Semaphore queries = new Semaphore(MAX_QUERIES);
+    private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
+
+    DnsServer(InetSocketAddress address, Responder responder, Predicate<InetAddress> allowed) throws IOException {
+        this.responder = responder;
+        this.allowed = allowed;
+        udp = new DatagramSocket(address);
+        try {
+            tcp = new ServerSocket(address.getPort(), MAX_CONNECTIONS, address.getAddress());
+        } catch (IOException e) {
+            udp.close();
+            throw e;
+        }
+    }
+
+    /** Serves until it is closed. */
+    void serve() {
+        Thread.ofVirtual().start(this::accept);
+        byte[] buffer = new byte[LONGEST_QUERY];
+        while (!udp.isClosed()) {
+            DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
+            try {
+                udp.receive(packet);
+                byte[] query = Arrays.copyOf(buffer, packet.getLength());
+                if (allowed.test(packet.getAddress())) {
+                    boolean _ = start(queries, () -> answer(query, packet.getSocketAddress()));
+                }
+            } catch (IOException e) {
+                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+            }
+        }
+    }
+
+    private void answer(byte[] query, SocketAddress client) throws IOException {
+        Optional<byte[]> response = responder.respond(query, false);
+        if (response.isPresent()) {
+            udp.send(new DatagramPacket(response.get(), response.get().length, client));
+        }
+    }
+
+    private void accept() {
+        while (!tcp.isClosed()) {
+            try {
+                Socket connection = tcp.accept();
+                if (!allowed.test(connection.getInetAddress()) || !start(connections, () -> converse(connection))) {
+                    connection.close();
+                }
+            } catch (IOException e) {
+                // closed, or too many open files
+                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+            }
+        }
+    }
+
+    private void converse(Socket connection) throws IOException {
+        Thread thread = Thread.currentThread();
+        try (connection) {
+            connection.setTcpNoDelay(true);
+            DataInputStream in = new DataInputStream(connection.getInputStream());
+            boolean goesOn = true;
+            while (goesOn) {
+                // an interrupt closes the socket of a virtual thread, so this also limits a write
+                CompletableFuture<Boolean> done = new CompletableFuture<Boolean>()
+                        .completeOnTimeout(false, TCP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                CompletableFuture<Void> _ = done.thenAccept(inTime -> {
+                    if (!inTime) {
+                        thread.interrupt();
+                    }
+                });
+                try {
+                    goesOn = exchange(in, connection);
+                } finally {
+                    done.complete(true);
+                }
+            }
+        }
+    }
+
+    private boolean exchange(DataInputStream in, Socket connection) throws IOException {
+        int length = in.readUnsignedShort();
+        Optional<byte[]> response =
+                length > LONGEST_QUERY ? Optional.empty() : responder.respond(in.readNBytes(length), true);
+        if (response.isPresent()) {
+            byte[] bytes = response.get();
+            connection
+                    .getOutputStream()
+                    .write(ByteBuffer.allocate(2 + bytes.length)
+                            .putShort((short) bytes.length)
+                            .put(bytes)
+                            .array());
+        }
+        return response.isPresent();
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** Returns false if there is no room. */
+    private static boolean start(Semaphore room, Work work) {
+        if (!room.tryAcquire()) {
+            return false;
+        }
+        Thread.ofVirtual().start(() -> {
+            try {
+                work.run();
+            } catch (IOException e) {
+                // the client has gone
+            } finally {
+                room.release();
+            }
+        });
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        udp.close();
+        tcp.close();
+    }
+}

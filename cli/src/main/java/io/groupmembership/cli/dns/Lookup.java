@@ -1,0 +1,20 @@
+package io.groupmembership.cli.dns;
+
+/** What is known about a group. */
+sealed interface Lookup {
+    record Found(Endpoints endpoints) implements Lookup {}
+
+    record NoSuchGroup() implements Lookup {}
+
+    /** The nodes don't show it to this caller. */
+    record Forbidden() implements Lookup {}
+
+    /** No node has answered. */
+    record Unknown() implements Lookup {}
+
+    /** Finds groups by valid names. It may wait for a moment. */
+    @FunctionalInterface
+    interface Source {
+        Lookup find(String namespace, String group);
+    }
+}

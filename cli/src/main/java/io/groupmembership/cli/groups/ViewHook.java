@@ -1,0 +1,124 @@
+package io.groupmembership.cli.groups;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.show.DurationText;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs a shell command with a group's latest view on its standard input, one run at a time. All changes during a run
+ * give one more run. A run that fails is repeated, because the last view must take effect even if no other follows.
+ */
+final class ViewHook {
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+    private final String command;
+    private final Duration limit;
+    private final Supplier<byte[]> latestView;
+    private final Consumer<String> remarks;
+    private byte[] applied = new byte[0];
+    private boolean changed;
+    private boolean ended;
+
+    /** @param latestView may throw {@link CliFailure} */
+    ViewHook(String command, Duration limit, Supplier<byte[]> latestView, Consumer<String> remarks) {
+        this.command = command;
+        this.limit = limit;
+        this.latestView = latestView;
+        this.remarks = remarks;
+    }
+
+    /** Can be called from any thread. */
+    synchronized void changed() {
+        changed = true;
+        notifyAll();
+    }
+
+    /** No more changes follow. Can be called from any thread. */
+    synchronized void end() {
+        ended = true;
+        notifyAll();
+    }
+
+    /** Runs until {@link #end}, and the run for the last change. Throws if that run has failed. */
+    void run() throws InterruptedException {
+        Duration pause = Duration.ZERO;
+        while (awaitChange(pause)) {
+            try {
+                apply(latestView.get());
+                pause = Duration.ZERO;
+            } catch (CliFailure e) {
+                if (isOver()) {
+                    throw e;
+                }
+                pause = Duration.ofSeconds(
+                        Math.clamp(2 * pause.toSeconds(), SHORTEST_PAUSE.toSeconds(), LONGEST_PAUSE.toSeconds()));
+                remarks.accept(e.line() + "; trying again in " + pause.toSeconds() + " s");
+            }
+        }
+    }
+
+    private synchronized boolean isOver() {
+        return ended && !changed;
+    }
+
+    /**
+     * Returns whether to run.
+     *
+     * @param pause zero unless the last run has failed
+     */
+    private synchronized boolean awaitChange(Duration pause) throws InterruptedException {
+        long endNanos = System.nanoTime() + pause.toNanos();
+        while (!changed && !ended && (pause.isZero() || endNanos - System.nanoTime() > 0)) {
+            TimeUnit.NANOSECONDS.timedWait(this, pause.isZero() ? Long.MAX_VALUE : endNanos - System.nanoTime());
+        }
+        boolean runs = changed || !pause.isZero();
+        changed = false;
+        return runs;
+    }
+
+    private void apply(byte[] view) throws InterruptedException {
+        if (Arrays.equals(view, applied)) {
+            return;
+        }
+        applied = new byte[0];
+        Process shell;
+        try {
+            shell = new ProcessBuilder("/bin/sh", "-c", command)
+                    .inheritIO()
+                    .redirectInput(ProcessBuilder.Redirect.PIPE)
+                    .start();
+        } catch (IOException e) {
+            throw new CliFailure(ExitCode.ERROR, "can't start the command: " + e.getMessage());
+        }
+        // on another thread, because the command may never read it
+        Thread.ofPlatform().daemon().start(() -> write(view, shell));
+        if (!shell.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            List<ProcessHandle> children = shell.descendants().toList();
+            shell.toHandle().destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+            throw new CliFailure(ExitCode.ERROR, "the command was killed after " + DurationText.of(limit.toMillis()));
+        }
+        if (shell.exitValue() != 0) {
+            throw new CliFailure(ExitCode.ERROR, "the command exited with " + shell.exitValue());
+        }
+        applied = view;
+    }
+
+    private static void write(byte[] view, Process shell) {
+        try (OutputStream input = shell.getOutputStream()) {
+            input.write(view);
+            input.write('\n');
+        } catch (IOException e) {
+            // the command does not need it
+        }
+    }
+}
