@@ -30,6 +30,9 @@ abstract class AgentProcesses {
 
     private final List<Process> processes = new ArrayList<>();
     private final List<FakeMonitor> monitors = new ArrayList<>();
+    /** The words before the agent's own. */
+    List<String> prefix = List.of();
+
     FakeNode node;
 
     @BeforeEach
@@ -48,7 +51,8 @@ abstract class AgentProcesses {
     }
 
     Process agent(String... arguments) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
+        List<String> line = new ArrayList<>(prefix);
+        line.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",

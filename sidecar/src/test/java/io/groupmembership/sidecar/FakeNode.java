@@ -130,7 +130,11 @@ public final class FakeNode implements AutoCloseable {
 
     /** Where the member that joined last wants its heartbeats. */
     public HostPort heartbeatAddress() {
-        String body = seen("POST").getLast().body();
+        String body = seen("POST").stream()
+                .filter(post -> !isAmendment(post))
+                .toList()
+                .getLast()
+                .body();
         int at = body.indexOf("\"heartbeatAddress\":\"") + 20;
         return HostPort.parse(body.substring(at, body.indexOf('"', at)));
     }

@@ -147,6 +147,21 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     @Test
+    void theKeeperSurvivesASignalToTheAgentsProcessGroup() throws Exception {
+        prefix = List.of("setsid");
+        Process agent = standby("--stop-time 200ms", STUBBORN);
+        lead();
+        awaitProcesses(2);
+
+        assertThat(new ProcessBuilder("sh", "-c", "kill -KILL -" + agent.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        awaitProcesses(0);
+    }
+
+    @Test
     void aCommandIsStoppedIfItsKeeperIsKilled() throws Exception {
         Process agent = standby("", "echo pid $$; exec sleep 60");
         lead();

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.command;
 
 import io.groupmembership.protocol.clock.BootClock;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A small shell process next to the agent, for one run of a command. It ends the command if the agent is killed, and at
@@ -46,6 +48,11 @@ final class Keeper {
                         Long.toString(grace.toNanos() / TICK_NANOS))
                 // close the inherited output, so that readers of the command's output see its end
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
+        // in a session of its own, it survives a signal to the agent's process group, as from kill -9 %1 in a shell
+        Stream.of("/usr/bin/setsid", "/bin/setsid")
+                .filter(program -> new File(program).canExecute())
+                .findFirst()
+                .ifPresent(builder.command()::addFirst);
         builder.environment().put("GM_KEEPER", script);
         // the command's own PATH may lack the system's tools
         builder.environment().merge("PATH", "/usr/bin:/bin", (own, system) -> own + ":" + system);

@@ -23,10 +23,15 @@ wait_until() {
   done
 }
 
+# Starts no process if it can, because that is slow on a machine that is overloaded.
 below() {
-  for child in $(cat "/proc/$1"/task/*/children || pgrep -P "$1"); do
-    echo "$child"
-    below "$child"
+  for list in "/proc/$1"/task/*/children; do
+    children=''
+    if [ -e "$list" ]; then read -r children <"$list"; else children=$(pgrep -P "$1"); fi
+    for child in $children; do
+      echo "$child"
+      below "$child"
+    done
   done
 }
 
@@ -35,7 +40,7 @@ marked() {
 }
 
 all() {
-  for process in "$@" $(marked limits) $(marked environ); do echo "$process"; done | sort -u | while read -r process; do
+  for process in "$@" $(marked limits) $(marked environ); do
     echo "$process"
     below "$process"
   done | sort -u
