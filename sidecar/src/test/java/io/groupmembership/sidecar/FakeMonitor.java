@@ -29,6 +29,7 @@ public final class FakeMonitor implements AutoCloseable {
     private final AtomicInteger confirmed = new AtomicInteger();
     private volatile HeartbeatKey key = KEY;
     private volatile boolean pausing;
+    private volatile int grantedMillis;
     private long sequence;
 
     public FakeMonitor(InetSocketAddress member) throws IOException {
@@ -107,10 +108,11 @@ public final class FakeMonitor implements AutoCloseable {
     /** From now on it pings, and confirms each ack with such a lease, on a thread of its own. */
     public FakeMonitor watch(long incarnation, int intervalMillis, int leaseMillis) throws IOException {
         socket.setSoTimeout(intervalMillis);
+        grant(leaseMillis);
         Thread.ofPlatform().name("fake monitor").daemon().start(() -> {
             while (!socket.isClosed()) {
                 try {
-                    step(incarnation, intervalMillis, leaseMillis);
+                    step(incarnation, intervalMillis);
                 } catch (SocketTimeoutException e) {
                     // the next ping
                 } catch (IOException | InterruptedException e) {
@@ -121,7 +123,7 @@ public final class FakeMonitor implements AutoCloseable {
         return this;
     }
 
-    private void step(long incarnation, int intervalMillis, int leaseMillis) throws IOException, InterruptedException {
+    private void step(long incarnation, int intervalMillis) throws IOException, InterruptedException {
         if (pausing) {
             Thread.sleep(intervalMillis);
             return;
@@ -129,10 +131,15 @@ public final class FakeMonitor implements AutoCloseable {
         ping(incarnation);
         Optional<Datagram> ack = receiveAny();
         if (ack.isPresent() && ack.get().type() == DatagramType.ACK) {
-            confirm(ack.get(), leaseMillis);
+            confirm(ack.get(), grantedMillis);
             confirmed.incrementAndGet();
             Thread.sleep(intervalMillis);
         }
+    }
+
+    /** Changes the lease of the following confirmations. */
+    public void grant(int leaseMillis) {
+        grantedMillis = leaseMillis;
     }
 
     /** Neither pings nor confirms until {@link #resume}. */

@@ -147,6 +147,24 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     @Test
+    void aPolicyThatShrinksPostponesSigtermAlthoughTheLeaseEndsAsBefore() throws Exception {
+        node.onJoin(Answer.of(201, FakeNode.joined(17, 3).replace("\"misses\":3", "\"misses\":10")));
+        agent("--while-leader", "--stop-time", "30s", "--", "sh", "-c", "echo pid $$; exec sleep 60");
+        awaitSaid("admitted");
+        // leaves 35.8 s, so SIGTERM is due 5.6 s after each heartbeat
+        FakeMonitor monitor = confirmed(17, 50, 43_000);
+        lead();
+        awaitProcesses(1);
+
+        monitor.grant(15_000);
+
+        await().during(Duration.ofSeconds(7))
+                .atMost(LIMIT)
+                .until(() -> commandProcesses().size() == 1);
+        assertThat(errors()).contains("the command has 3625ms to stop instead of 30s");
+    }
+
+    @Test
     void theKeeperSurvivesASignalToTheAgentsProcessGroup() throws Exception {
         prefix = List.of("setsid");
         Process agent = standby("--stop-time 200ms", STUBBORN);

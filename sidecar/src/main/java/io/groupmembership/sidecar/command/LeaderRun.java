@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -39,7 +38,9 @@ final class LeaderRun {
     private final long token;
     private final CommandDeadline deadline;
     private final ChildCommand command;
-    private OptionalLong keptUntilNanos = OptionalLong.empty();
+    /** The times that the keeper has. A policy that shrinks may move only the first. */
+    private List<Long> keptNanos = List.of();
+
     private volatile boolean exited;
 
     /**
@@ -128,8 +129,9 @@ final class LeaderRun {
 
     private void tellKeeper() throws IOException {
         long killAtNanos = deadline.killAtNanos();
-        if (!keptUntilNanos.equals(OptionalLong.of(killAtNanos))) {
-            keptUntilNanos = OptionalLong.of(killAtNanos);
+        List<Long> times = List.of(deadline.terminateAtNanos(), killAtNanos);
+        if (!keptNanos.equals(times)) {
+            keptNanos = times;
             long laterNanos = Math.min(stopTime().marginNanos() / 2, killAtNanos - deadline.terminateAtNanos());
             keeper.signalAt(deadline.terminateAtNanos() + laterNanos, killAtNanos);
         }

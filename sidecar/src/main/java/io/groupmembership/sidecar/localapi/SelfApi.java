@@ -167,10 +167,11 @@ final class SelfApi {
             long token,
             boolean leads,
             @Nullable Long endsNanos,
-            OptionalLong receipt) {
-        static News of(Readers.Answer told) {
+            OptionalLong receipt,
+            StopTime stopTime) {
+        static News of(Readers.Answer told, StopTime stopTime) {
             Self self = told.self();
-            return new News(self.state(), self.token(), self.leads(), self.leaseEndsNanos(), told.receipt());
+            return new News(self.state(), self.token(), self.leads(), self.leaseEndsNanos(), told.receipt(), stopTime);
         }
     }
 
@@ -184,7 +185,7 @@ final class SelfApi {
             if (told.isEmpty()) {
                 return;
             }
-            News news = News.of(told.get());
+            News news = News.of(told.get(), board.application().stopTime());
             if (!news.equals(last) || System.nanoTime() - sentNanos >= KEEP_ALIVE.toNanos()) {
                 String event = news.equals(last) ? ": keepalive" : "event: self\ndata: " + json(told.get(), true);
                 byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
