@@ -146,7 +146,7 @@ abstract class AgentProcesses {
         }
     }
 
-    /** A process counts until whoever adopted it has looked after it. */
+    /** An orphan counts as alive until its new parent has reaped it. */
     static void awaitEnd(List<ProcessHandle> processes) {
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(processes).noneMatch(ProcessHandle::isAlive));

@@ -182,7 +182,7 @@ final class Zone {
         }
     }
 
-    /** There are no secondary servers, so only the last number matters. */
+    /** Resolvers use only the last field: how long to cache a negative answer. */
     private Record startOfAuthority() {
         return new SOARecord(domain, DClass.IN, ttlSeconds, domain, domain, 1, 3_600, 600, 86_400, ttlSeconds);
     }

@@ -117,9 +117,9 @@ class KeyLibraryIT {
         cluster.terminate(dying);
         cluster.exitStatus(dying);
         cluster.restart(dying);
-        List<EventStream.Event<String>> anew = events(dying, id, 3);
-        assertThat(anew).extracting(EventStream.Event::type).containsExactly("reset", "put", "synced");
-        assertThat(anew.get(1).data()).contains("watched/b");
+        List<EventStream.Event<String>> resumed = events(dying, id, 3);
+        assertThat(resumed).extracting(EventStream.Event::type).containsExactly("reset", "put", "synced");
+        assertThat(resumed.get(1).data()).contains("watched/b");
     }
 
     @Test
