@@ -109,7 +109,7 @@ public final class DivisionStatus {
                     .sorted()
                     .toList();
         }
-        RaftProtos.RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        RaftProtos.RoleInfoProto role = role(division);
         boolean isNew = role.getRoleElapsedTimeMs() < SETTLED.toMillis();
         return followers(role)
                 .filter(follower -> isNew || follower.getLastRpcElapsedTimeMs() >= SILENT.toMillis())
@@ -162,8 +162,7 @@ public final class DivisionStatus {
 
     /** By nodeId; empty if the division does not lead, or its followers are changing. */
     static Map<String, Follower> knownFollowers(RaftServer.Division division) {
-        List<RaftProtos.ServerRpcProto> followers =
-                followers(division.getInfo().getRoleInfoProto()).toList();
+        List<RaftProtos.ServerRpcProto> followers = followers(role(division)).toList();
         // both lists have the same order
         long[] matches = division.getInfo().getFollowerMatchIndices();
         if (matches == null || matches.length != followers.size()) {
@@ -180,6 +179,15 @@ public final class DivisionStatus {
                     (one, other) -> one.silence().compareTo(other.silence()) < 0 ? one : other);
         }
         return known;
+    }
+
+    /** Without followers while a leader steps down: Ratis raises its term first, and throws until the role follows. */
+    static RaftProtos.RoleInfoProto role(RaftServer.Division division) {
+        try {
+            return division.getInfo().getRoleInfoProto();
+        } catch (IllegalStateException _) {
+            return RaftProtos.RoleInfoProto.getDefaultInstance();
+        }
     }
 
     private static Stream<RaftProtos.ServerRpcProto> followers(RaftProtos.RoleInfoProto role) {
