@@ -3,7 +3,9 @@ package io.groupmembership.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +34,9 @@ class DivisionStatusTest {
 
     /** Does the first half of stepping down. The second half follows too fast for a test to get in between. */
     private static void raiseTerm(RaftServer.Division division, long term) {
-        Object state = ReflectionSupport.invokeMethod(
-                ReflectionSupport.findMethod(division.getClass(), "getState").orElseThrow(), division);
+        Method getState =
+                ReflectionSupport.findMethod(division.getClass(), "getState").orElseThrow();
+        Object state = Objects.requireNonNull(ReflectionSupport.invokeMethod(getState, division));
         ReflectionSupport.invokeMethod(
                 ReflectionSupport.findMethod(state.getClass(), "updateCurrentTerm", long.class)
                         .orElseThrow(),
