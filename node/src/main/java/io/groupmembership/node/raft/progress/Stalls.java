@@ -17,6 +17,8 @@ import java.util.Optional;
  *   <li>An unfit leader gives way if the others can do better: the stall has lasted ten times as long as a majority
  *       without the leader needs to store an entry. If all disks are slow, an election would only make things worse: a
  *       vote needs several writes, so it might never end.
+ *   <li>A leader also gives way if three writes in a row have each taken half a second, and three times as long as the
+ *       others need. A request waits for several writes, so with such a disk all requests may time out.
  *   <li>A node with a stuck monitor can still commit, so it is better than no leader. After five seconds without a
  *       leader, that stall no longer makes it unfit. Otherwise a bug that sticks all monitors would stop all writes.
  * </ol>
@@ -34,6 +36,9 @@ final class Stalls {
     static final Duration LAST_RESORT = Duration.ofSeconds(5);
 
     private static final int SLOWER_THAN_OTHERS = 10;
+    private static final long SLOW_WRITE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final int SLOW_WRITES = 3;
+    private static final int WRITES_SLOWER_THAN_OTHERS = 3;
     private static final long LONGEST_STEP_NANOS = 3 * PERIOD.toNanos();
 
     private static final class Counter {
@@ -54,6 +59,10 @@ final class Stalls {
     /** How long the others took for the previous timed entry. */
     private long othersNanos;
 
+    /** How many writes in a row were slow, and how long the last one took. */
+    private int slowWrites;
+
+    private long writeNanos;
     private long leaderlessNanos;
 
     /** Whether this node may lead until its monitor's present stall ends. */
@@ -72,6 +81,10 @@ final class Stalls {
     /** @param done a counter that changes whenever the part finishes something */
     void saw(Part part, long done, boolean hasWork) {
         Counter counter = counters.computeIfAbsent(part, _ -> new Counter());
+        if (part == Part.DISK && done != counter.value) {
+            writeNanos = counter.stalledNanos + stepNanos;
+            slowWrites = writeNanos >= SLOW_WRITE_NANOS ? slowWrites + 1 : 0;
+        }
         counter.stalledNanos = hasWork && done == counter.value ? counter.stalledNanos + stepNanos : 0;
         counter.value = done;
     }
@@ -99,8 +112,10 @@ final class Stalls {
             timedIndex = lastIndex;
             timedNanos = 0;
         }
-        long patienceNanos = SLOWER_THAN_OTHERS * Math.max(othersNanos, timedNanos);
-        return unfit().filter(part -> stalledNanos(part) >= patienceNanos).isPresent();
+        long neededNanos = Math.max(othersNanos, timedNanos);
+        return unfit().filter(part -> stalledNanos(part) >= SLOWER_THAN_OTHERS * neededNanos)
+                        .isPresent()
+                || (slowWrites >= SLOW_WRITES && writeNanos >= WRITES_SLOWER_THAN_OTHERS * neededNanos);
     }
 
     /** Forgets the followers of an earlier term, whose entries may have been replaced. */
@@ -108,6 +123,7 @@ final class Stalls {
         timedIndex = -1;
         timedNanos = 0;
         timing = false;
+        slowWrites = 0;
     }
 
     /** The part that makes this node unfit to lead. */

@@ -83,7 +83,8 @@ public final class Watchdog implements AutoCloseable {
                 && term != gaveWayInTerm) {
             gaveWayInTerm = term;
             stepDown.run();
-            warn("this node gives up the lead: " + stalls.unfit().orElseThrow().reason());
+            warn("this node gives up the lead: "
+                    + stalls.unfit().map(Part::reason).orElse("its disk is much slower than those of the other nodes"));
         }
     }
 

@@ -61,7 +61,24 @@ class StallsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1_000, 2_500, 5_000, 20_000})
+    @ValueSource(longs = {700, 1_000})
+    void aLeaderWhoseDiskStaysSlowGivesWay(long flushMillis) {
+        assertThat(givesWayAfter(slow(flushMillis, 0), StallsTest::quick, StallsTest::quick)
+                        .orElseThrow())
+                .isBetween(2 * flushMillis, 6 * flushMillis);
+    }
+
+    @Test
+    void aLeaderWhoseDiskIsSlowNowAndThenStays() {
+        LongUnaryOperator twoSlowWrites =
+                millis -> millis % 5_000 < 2_000 ? quick(millis - millis % 1_000 - 1) : quick(millis);
+
+        assertThat(givesWayAfter(twoSlowWrites, StallsTest::quick, StallsTest::quick))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {700, 1_000, 2_500, 5_000, 20_000})
     void disksThatAreSlowOnAllNodesCauseNoElection(long flushMillis) {
         assertThat(givesWayAfter(slow(flushMillis, 0), slow(flushMillis, 700), slow(flushMillis, 1_900)))
                 .isEmpty();
