@@ -190,7 +190,7 @@ public final class DivisionStatus {
         }
     }
 
-    private static Stream<RaftProtos.ServerRpcProto> followers(RaftProtos.RoleInfoProto role) {
+    static Stream<RaftProtos.ServerRpcProto> followers(RaftProtos.RoleInfoProto role) {
         return role.hasLeaderInfo() ? role.getLeaderInfo().getFollowerInfoList().stream() : Stream.empty();
     }
 }

@@ -51,7 +51,7 @@ public final class LeadershipTransfer {
 
     /** Hands over to the peer that was heard from last, if there is one; gives up after the limit. */
     static void away(RaftServer server, RaftServer.Division division, Duration limit) {
-        Optional<RaftPeerId> target = DivisionStatus.role(division).getLeaderInfo().getFollowerInfoList().stream()
+        Optional<RaftPeerId> target = DivisionStatus.followers(DivisionStatus.role(division))
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() < limit.toMillis())
                 .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
                 .map(follower -> RaftPeerId.valueOf(follower.getId().getId()));
