@@ -411,9 +411,11 @@ final class LauncherTest {
 
         assertThat(soak.exitCode()).as(soak.err()).isZero();
         assertThat(Files.readString(home.resolve("mvn.log")))
-                .contains("-Dgm.soak=true", "-Dit.test=FleetFaultsIT", "-Dit.test=ChaosIT,GapIT", "-Dgm.minutes=7");
+                .contains("-Dgm.soak=true", "-Dit.test=FleetFaultsIT", "-Dit.test=ChaosIT", "-Dgm.minutes=7");
         assertThat(soak.out()).contains("3 passed, 0 failed, 0 skipped").contains("--minutes 7");
         assertThat(gm("soak", "simulator").out()).doesNotContain("passed").contains("--minutes 60");
+        assertThat(gm("soak", "gaps").exitCode()).isZero();
+        assertThat(Files.readString(home.resolve("mvn.log"))).contains("-Dit.test=GapIT");
         assertThat(gm("soak", "chaoss").exitCode()).isEqualTo(2);
         assertThat(gm("soak", "--minutes", "x").err()).contains("--minutes: must be a number of minutes");
     }
