@@ -32,6 +32,9 @@
     <!-- the version of all release files; mvn spotless:apply copies it into charts and manifests -->
     <revision>0.2.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- for the libraries that applications use -->
+    <library.release>17</library.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -43,6 +46,7 @@
     <stork.version>2.7.9</stork.version>
     <spring-boot.version>4.0.0</spring-boot.version>
     <spring-cloud.version>5.0.0</spring-cloud.version>
+    <reactor.version>3.8.0</reactor.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -51,6 +55,7 @@
 
     <!-- what the tests stand on -->
     <jqwik.version>1.9.3</jqwik.version>
+    <spring.version>7.0.1</spring.version>
     <jazzer.version>0.30.0</jazzer.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -70,6 +75,7 @@
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jib.version>3.5.2</jib.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
+    <japicmp.version>0.23.1</japicmp.version>
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
 
@@ -118,6 +124,8 @@
       <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>${spring-cloud.version}</version></dependency>
+      <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot.version}</version></dependency>
+      <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>${lit-html.version}</version></dependency>
@@ -166,6 +174,30 @@
             <rerunFailingTestsCount>${test.second-tries}</rerunFailingTestsCount>
           </configuration>
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        </plugin>
+        <!-- fails if a library has lost something that was public in a release; see libs/released/make -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>${japicmp.version}</version>
+          <configuration>
+            <oldVersion><file><path>${maven.multiModuleProjectDirectory}/libs/released/${project.artifactId}.jar</path></file></oldVersion>
+            <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
+            <parameter>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <!-- reported by mistake for new classes that implement an interface of Spring -->
+              <overrideCompatibilityChangeParameters>
+                <overrideCompatibilityChangeParameter>
+                  <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                  <binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible><semanticVersionLevel>MINOR</semanticVersionLevel>
+                </overrideCompatibilityChangeParameter>
+              </overrideCompatibilityChangeParameters>
+              <skipHtmlReport>true</skipHtmlReport>
+              <skipXmlReport>true</skipXmlReport>
+              <skipMarkdownReport>true</skipMarkdownReport>
+            </parameter>
+          </configuration>
+          <executions><execution><phase>verify</phase><goals><goal>cmp</goal></goals></execution></executions>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -6,6 +6,7 @@
   <name>cli</name>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

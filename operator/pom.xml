@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-crds</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId></dependency>
     <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId></dependency>
     <dependency>

@@ -5,6 +5,7 @@
   <artifactId>groupmembership-client-stork</artifactId>
   <name>libs/client/stork</name>
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <!-- Stork's processor says that it is older than this Java -->
     <compiler.failOnWarning>false</compiler.failOnWarning>
   </properties>
@@ -14,6 +15,7 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>

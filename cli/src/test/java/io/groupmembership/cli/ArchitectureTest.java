@@ -15,12 +15,13 @@ final class ArchitectureTest {
             .importPackages("io.groupmembership.cli");
 
     @Test
-    void theCliDependsOnlyOnTheProtocolAndCertificatesModules() {
+    void theCliDependsOnlyOnTheLibraries() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.groupmembership.cli..",
+                        "io.groupmembership.client.http",
                         "io.groupmembership.protocol..",
                         "io.groupmembership.certificates..",
                         "java..",

@@ -24,13 +24,14 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theOperatorDependsOnlyOnTheCrdsProtocolAndCertificatesModules() {
+    void theOperatorDependsOnlyOnTheCrdsAndTheLibraries() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.groupmembership..")
                         .and(not(resideInAnyPackage(
                                 "io.groupmembership.operator..",
                                 "io.groupmembership.crds..",
+                                "io.groupmembership.client.http",
                                 "io.groupmembership.certificates..",
                                 "io.groupmembership.protocol.."))))
                 .check(OPERATOR);

@@ -7,10 +7,12 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.connection.KubernetesClients;
 import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.operator.node.NodeHttp;
-import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,8 @@ class HalfAnswerTest {
                 NodeHttp http = NodeHttp.plain()) {
             AnyNode nodes = new AnyNode(http.client(), () -> List.of(server.url(), server.url()));
 
-            assertThat(nodes.ask("/v1/nodes", HttpRequest.newBuilder(), AnyNode.Response::body))
+            assertThat(nodes.ask(Request.get("/v1/nodes"), Answer::body))
+                    .asString(StandardCharsets.UTF_8)
                     .isEqualTo("whole");
         }
     }

@@ -21,6 +21,7 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "io.groupmembership.bench..",
                         "io.groupmembership.cli..",
+                        "io.groupmembership.client.http",
                         "io.groupmembership.protocol..",
                         "java..",
                         "com.sun.net.httpserver..",

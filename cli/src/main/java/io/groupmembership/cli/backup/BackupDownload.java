@@ -2,10 +2,10 @@ package io.groupmembership.cli.backup;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ConnectionProblem;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.backup.BackupHeader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,46 +1,38 @@
 package io.groupmembership.cli.dns;
 
 import io.groupmembership.cli.CliFailure;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Refusal;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.View;
-import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Reads views from the node that has answered last, so that a frozen one delays only the first read. Thread-safe. */
+/** Reads views from the nodes. All reads share one client, so that a frozen node delays only the first. Thread-safe. */
 final class NodeViews implements Lookup.Source {
     private static final Duration LIMIT_FOR_EACH_NODE = Duration.ofSeconds(1);
     private static final Duration QUIET = Duration.ofSeconds(10);
 
-    private final ServerOptions.Target target;
+    private final ApiClient client;
     private final Consumer<String> remarks;
-    private final AtomicReference<URI> answering;
     private long nextRemarkNanos = System.nanoTime();
 
     NodeViews(ServerOptions.Target target, Consumer<String> remarks) {
-        this.target = target;
+        this.client = new ApiClient(
+                target.connector(),
+                target.servers(),
+                LIMIT_FOR_EACH_NODE.multipliedBy(target.servers().size()));
         this.remarks = remarks;
-        this.answering = new AtomicReference<>(target.servers().getFirst());
     }
 
     @Override
     public Lookup find(String namespace, String group) {
-        List<URI> servers = new ArrayList<>(target.servers());
-        Collections.rotate(servers, -servers.indexOf(answering.get()));
         try {
-            Answer answer = new ApiClient(target.connector(), servers, LIMIT_FOR_EACH_NODE.multipliedBy(servers.size()))
-                    .send(Request.get(ApiPath.group(namespace, group)));
-            answering.set(answer.server());
+            Answer answer = client.send(Request.get(ApiPath.group(namespace, group)));
             if (answer.status() == 200) {
                 return new Lookup.Found(Endpoints.of(Json.read(answer.body(), View.class)));
             }

@@ -2,15 +2,15 @@ package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.http.Refusal;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.LeaveResponse;
 import io.groupmembership.protocol.api.PendingResponse;
 import java.util.Optional;

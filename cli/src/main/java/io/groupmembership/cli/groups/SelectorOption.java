@@ -2,7 +2,7 @@ package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Request;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.groupmembership.cli.groups;
 
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Request;
 import picocli.CommandLine.Option;
 
 /** Whether to read the newest state, or the node's own copy. */

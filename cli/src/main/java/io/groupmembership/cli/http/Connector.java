@@ -2,11 +2,16 @@ package io.groupmembership.cli.http;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,13 +33,15 @@ import org.jspecify.annotations.Nullable;
  * Opens connections to servers, with the CAs to trust and this caller's credentials. Uses only TLS 1.3, and accepts
  * only certificates that name the host. Reloads the files when they have changed.
  *
- * <p>Thread-safe.
+ * <p>The client library's own transport uses java.net.http, which takes longer to start than most commands to run, and
+ * can neither expect another name in a certificate nor call a host with an underscore. Thread-safe.
  */
-public final class Connector {
+public final class Connector implements Transport {
     /** Without TLS and without credentials. */
     public static final Connector PLAIN = new Connector(Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
 
     static {
         // allows us to set Host: by default HttpURLConnection sends the address that it connects to, not the server's
@@ -82,6 +89,68 @@ public final class Connector {
     /** Why a connection failed; empty if the server just did not answer. */
     public Optional<ConnectionProblem> problem(URI server, IOException failure) {
         return ConnectionProblem.of(server, files, failure);
+    }
+
+    @Override
+    public Answer send(URI server, Request request, Duration limit) throws IOException {
+        Opened opened = open(server, request, limit);
+        try (InputStream body = opened.body()) {
+            return new Answer(server, opened.status(), opened.headers(), body.readAllBytes());
+        }
+    }
+
+    @Override
+    public Opened open(URI server, Request request, Duration silenceLimit) throws IOException {
+        HttpURLConnection connection = begin(server, request, silenceLimit, silenceLimit);
+        try {
+            int status = connection.getResponseCode();
+            InputStream body = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
+            return new Opened(
+                    status,
+                    connection.getHeaderFields(),
+                    new FilterInputStream(body == null ? InputStream.nullInputStream() : body) {
+                        @Override
+                        public void close() {
+                            connection.disconnect();
+                        }
+                    });
+        } catch (IOException e) {
+            connection.disconnect();
+            throw e;
+        }
+    }
+
+    /** Connects and sends the request, without waiting for the response. */
+    HttpURLConnection begin(URI server, Request request, Duration connectLimit, Duration readLimit) throws IOException {
+        Duration limit = connectLimit.compareTo(CONNECT_LIMIT) < 0 ? connectLimit : CONNECT_LIMIT;
+        HttpURLConnection connection;
+        try {
+            connection = connect(server, request.path(), limit, opened -> prepare(opened, request, readLimit));
+        } catch (IOException e) {
+            throw new NotSentException(e);
+        }
+        byte[] body = request.body();
+        try {
+            if (body != null) {
+                connection.getOutputStream().write(body);
+            }
+            return connection;
+        } catch (IOException e) {
+            connection.disconnect();
+            throw e;
+        }
+    }
+
+    private static void prepare(HttpURLConnection connection, Request request, Duration readLimit) throws IOException {
+        connection.setReadTimeout((int) Math.min(readLimit.toMillis(), Integer.MAX_VALUE));
+        connection.setRequestMethod(request.method());
+        connection.setRequestProperty("Accept", "*/*");
+        request.allHeaders().forEach(connection::setRequestProperty);
+        byte[] body = request.body();
+        if (body != null) {
+            connection.setDoOutput(true);
+            connection.setFixedLengthStreamingMode(body.length);
+        }
     }
 
     /** Opens a connection, but sends nothing. */

@@ -2,37 +2,32 @@ package io.groupmembership.cli.http;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Failure;
+import io.groupmembership.client.http.NodeStream;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Follows a stream of events across servers. If a connection breaks, the next server is asked to resume after the last
- * event (Last-Event-ID). A {@code reset} says that the server no longer has those events, and the stream starts over.
+ * Follows a stream of events with the client library's {@link NodeStream}, and decides when a command gives up. After a
+ * {@code reset}, the stream starts over.
  */
 public final class FollowedStream {
-    /** If a stream is silent for this long, reconnect: its server may have stopped without closing the connection. */
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(60);
-
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
-    private static final Duration PAUSE = Duration.ofMillis(250);
-
     private final Connector connector;
     private final List<URI> servers;
     private final Duration outageLimit;
     private final Consumer<String> remarks;
     private String lastEventId;
-    private boolean stopped;
 
     /**
      * @param outageLimit how long all servers may be unavailable before {@link #follow} fails
@@ -64,106 +59,93 @@ public final class FollowedStream {
      */
     public void follow(Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
             throws InterruptedException {
-        long servedNanos = System.nanoTime();
-        boolean everServed = false;
-        CliFailure unreachable = Refusal.noServer(servers);
-        CliFailure failure = unreachable;
-        for (int turn = 0; !stopped; turn++) {
-            URI server = servers.get(turn % servers.size());
-            try {
-                if (read(server, request, olderNode, reader)) {
-                    everServed = true;
-                    servedNanos = System.nanoTime();
-                    failure = unreachable;
-                    if (!stopped) {
-                        remarks.accept("lost the connection to " + server + ", trying the next server");
-                    }
-                }
-            } catch (NotServed e) {
-                failure = e.failure;
-            } catch (IOException e) {
-                // not reached: try the next one
-                failure = connector
-                        .problem(server, e)
-                        .map(problem -> Refusal.notUnderstood(problem, ""))
-                        .orElse(failure);
-            }
-            boolean roundOver = (turn + 1) % servers.size() == 0;
-            boolean outage = System.nanoTime() - servedNanos > outageLimit.toNanos();
-            if (!stopped && roundOver && (outage || (!everServed && !isTemporary(failure)))) {
-                throw failure;
-            }
-            if (!stopped && roundOver) {
-                TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-            }
-        }
+        NodeStream stream = new NodeStream(connector::open, () -> servers, request);
+        stream.follow(new Reader(stream, olderNode, reader));
     }
 
-    /** False if no server could be reached, or if the connections failed: retrying at once would not help. */
-    private static boolean isTemporary(CliFailure failure) {
-        return failure.kind() != CliFailure.Kind.UNREACHABLE && failure.exitCode() == ExitCode.UNAVAILABLE;
-    }
+    private final class Reader implements NodeStream.Reader {
+        private final NodeStream stream;
+        private final Function<Answer, Optional<CliFailure>> olderNode;
+        private final Predicate<SseEvent> events;
+        private Optional<CliFailure> failure = Optional.empty();
+        private long servedNanos = System.nanoTime();
+        private boolean everServed;
+        private long connections;
 
-    /** Returns true when the stream has ended; throws if the server did not serve it. */
-    private boolean read(
-            URI server, Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
-            throws IOException {
-        Request resumed = request.header("Accept", "text/event-stream");
-        if (!lastEventId.isEmpty()) {
-            resumed = resumed.header("Last-Event-ID", lastEventId);
+        Reader(NodeStream stream, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> events) {
+            this.stream = stream;
+            this.olderNode = olderNode;
+            this.events = events;
         }
-        HttpURLConnection connection = ApiClient.open(connector, server, resumed, CONNECT_LIMIT, SILENCE_LIMIT);
-        try {
-            int status = connection.getResponseCode();
-            if (status != 200 || !String.valueOf(connection.getContentType()).startsWith("text/event-stream")) {
-                InputStream error = connection.getErrorStream();
-                byte[] body = error == null ? new byte[0] : error.readAllBytes();
-                Answer answer = new Answer(server, status, connection.getHeaderFields(), body);
-                Optional<CliFailure> tooOld = olderNode.apply(answer);
-                if (tooOld.isPresent() || answer.isTemporary()) {
-                    throw new NotServed(tooOld.orElseGet(() -> Refusal.of(answer)));
-                }
-                if (status != 200) {
-                    throw Refusal.of(answer);
-                }
-            }
-            pump(connection.getInputStream(), reader);
-            return true;
-        } finally {
-            connection.disconnect();
-        }
-    }
 
-    private void pump(InputStream stream, Predicate<SseEvent> reader) {
-        EventStream events = new EventStream(stream);
-        try {
-            while (!stopped) {
+        @Override
+        public Optional<String> position() {
+            return lastEventId.isEmpty() ? Optional.empty() : Optional.of(lastEventId);
+        }
+
+        @Override
+        public void read(InputStream body) throws IOException {
+            EventStream source = new EventStream(body);
+            while (!stream.isStopped()) {
                 Optional<EventStream.Event<String>> event =
-                        events.next((_, data) -> new String(data.readAllBytes(), StandardCharsets.UTF_8));
+                        source.next((_, data) -> new String(data.readAllBytes(), StandardCharsets.UTF_8));
                 if (event.isEmpty()) {
                     return;
                 }
                 lastEventId =
                         event.get().id().isEmpty() ? lastEventId : event.get().id();
                 String data = event.get().data();
-                if (data != null) {
-                    stopped = !reader.test(new SseEvent(lastEventId, event.get().type(), data));
-                    lastEventId = event.get().type().equals("reset") ? "" : lastEventId;
+                if (data != null
+                        && !events.test(new SseEvent(lastEventId, event.get().type(), data))) {
+                    stream.stop();
                 }
+                lastEventId = event.get().type().equals("reset") ? "" : lastEventId;
             }
-        } catch (IOException e) {
-            // treat a broken connection like a closed one
         }
-    }
 
-    /** This server does not serve the stream now, but another may. */
-    private static final class NotServed extends IOException {
-        private static final long serialVersionUID = 1L;
-        private final CliFailure failure;
+        @Override
+        public void ended(Failure why, boolean wasRead) {
+            if (why.cause() instanceof RuntimeException e) {
+                throw e;
+            }
+            if (wasRead) {
+                everServed = true;
+                servedNanos = System.nanoTime();
+                failure = Optional.empty();
+                remarks.accept("lost the connection to " + why.server() + ", trying the next server");
+            } else if (why instanceof Failure.Refused refused) {
+                failure = Optional.of(passing(refused.answer()));
+            } else if (why.cause() instanceof IOException e) {
+                failure = connector
+                        .problem(why.server(), e)
+                        .map(problem -> Refusal.notUnderstood(problem, ""))
+                        .or(() -> failure);
+            }
+            // at the start, wait only for servers that have asked for it
+            boolean waits = everServed
+                    || failure.filter(one -> one.exitCode() == ExitCode.UNAVAILABLE)
+                            .isPresent();
+            boolean outage = System.nanoTime() - servedNanos > outageLimit.toNanos();
+            if (++connections % servers.size() == 0 && (outage || !waits)) {
+                throw failure.orElseGet(() -> Refusal.noServer(servers));
+            }
+        }
 
-        NotServed(CliFailure failure) {
-            super(failure.line());
-            this.failure = failure;
+        /** Returns the failure if another server may do better, and throws it otherwise. */
+        private CliFailure passing(Answer answer) {
+            Optional<CliFailure> tooOld = olderNode.apply(answer);
+            if (tooOld.isPresent()) {
+                return tooOld.get();
+            }
+            if (answer.status() == 200) {
+                return new CliFailure(
+                        ExitCode.ERROR,
+                        answer.server() + " did not answer with a stream: is this a group membership node?");
+            }
+            if (answer.isTemporary()) {
+                return Refusal.of(answer);
+            }
+            throw Refusal.of(answer);
         }
     }
 

@@ -2,6 +2,7 @@ package io.groupmembership.cli.http;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.client.http.Request;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

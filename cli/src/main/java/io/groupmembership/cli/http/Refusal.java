@@ -1,11 +1,10 @@
 package io.groupmembership.cli.http;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Problem;
-import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +14,6 @@ import java.util.stream.Collectors;
 /** Turns error responses, and servers that do not answer, into one line for people. */
 public final class Refusal {
     private static final Set<String> THIS_MACHINE = Set.of("127.0.0.1", "localhost", "[::1]");
-    private static final JsonMapper LENIENT = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
 
     private Refusal() {}
 
@@ -27,6 +23,10 @@ public final class Refusal {
             throw of(answer);
         }
         return answer;
+    }
+
+    public static void orAnswer(io.groupmembership.cli.http.Answer answer) {
+        orAnswer(answer.converted());
     }
 
     /** Turns an error response into a failure. */
@@ -91,23 +91,16 @@ public final class Refusal {
 
     /** Whether the response is a problem of this type. */
     public static boolean hasCode(Answer answer, String code) {
-        return answer.status() >= 400
-                && problem(answer).map(Problem::type).equals(Optional.of(Problem.TYPE_PREFIX + code));
+        return answer.code().equals(code);
     }
 
     /** The problem in the response, if there is one. */
     public static Optional<Problem> problem(Answer answer) {
-        boolean json = answer.header("Content-Type")
-                .filter(type -> type.contains("json"))
-                .isPresent();
-        if (!json) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.ofNullable(LENIENT.readValue(answer.body(), Problem.class));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return answer.problem();
+    }
+
+    public static Optional<Problem> problem(io.groupmembership.cli.http.Answer answer) {
+        return answer.converted().problem();
     }
 
     /** Any field may be null, because the JSON may lack fields that the record declares as non-null. */

@@ -3,10 +3,10 @@ package io.groupmembership.cli.kv;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Refusal;
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

@@ -4,7 +4,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Request;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -2,9 +2,9 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Answer;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import java.io.Console;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -2,11 +2,11 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.Refusal;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Keys;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.groupmembership.cli.kv;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Request;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -2,12 +2,12 @@ package io.groupmembership.cli.nodes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;

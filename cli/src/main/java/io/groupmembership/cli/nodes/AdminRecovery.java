@@ -2,11 +2,11 @@ package io.groupmembership.cli.nodes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Table;
+import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.RecoverRequest;

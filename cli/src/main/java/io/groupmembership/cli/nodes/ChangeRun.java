@@ -2,9 +2,9 @@ package io.groupmembership.cli.nodes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.RaftState;
 import java.io.IOException;

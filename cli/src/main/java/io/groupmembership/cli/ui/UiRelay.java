@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Request;
+import io.groupmembership.client.http.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.CliFailure;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -117,13 +119,6 @@ final class ApiClientTest {
     }
 
     @Test
-    void theTimeThatIsLeftIsSharedAmongTheServersThatAreLeft() {
-        assertThat(ApiClient.share(9_000_000_000L, 3)).isEqualTo(Duration.ofSeconds(3));
-        assertThat(ApiClient.share(6_000_000_000L, 1)).isEqualTo(Duration.ofSeconds(6));
-        assertThat(ApiClient.share(-5, 2)).isEqualTo(Duration.ofMillis(250));
-    }
-
-    @Test
     void thePathOfAServerPrecedesThatOfTheRequestAtEachOfItsAddresses() {
         InetAddress[] addresses = {InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress()};
         Connector twoAddresses = new Connector(Optional.empty(), Optional.empty(), Optional.empty(), _ -> addresses);
@@ -175,12 +170,5 @@ final class ApiClientTest {
             assertThat(hosts).containsExactly("gm_nodes:" + port);
             connector.socket(nodes, LIMIT, LIMIT).close();
         }
-    }
-
-    @Test
-    void pathsAreEncoded() {
-        assertThat(Request.encoded("a/b:c=d")).isEqualTo("a/b:c=d");
-        assertThat(Request.encoded("ä ?&%")).isEqualTo("%C3%A4%20%3F%26%25");
-        assertThat(Request.get("/x").query("a", "1").query("b", "2 3").path()).isEqualTo("/x?a=1&b=2%203");
     }
 }

@@ -12,6 +12,7 @@ import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
 import io.groupmembership.cli.certs.CertificateSet;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;

@@ -1,7 +1,10 @@
 package io.groupmembership.client;
 
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.groupmembership.client.http.Failure;
+import io.groupmembership.client.http.NodeStream;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.api.ViewChange;
@@ -9,14 +12,16 @@ import io.groupmembership.protocol.events.EventStream;
 import io.groupmembership.protocol.events.EventStream.Event;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -27,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  * The members of a group, kept up to date by a stream of its changes:
  *
  * <pre>
- * try (GroupWatch payments = GroupWatch.ofAgent(URI.create("http://127.0.0.1:7117"))) {
+ * try (GroupWatch payments = MembershipClient.create().watch("payments")) {
  *     payments.onChange(view -&gt; balance(view.members()));
  *     ...
  * }
  * </pre>
  *
  * <p>If the stream breaks, it resumes at the next server after the last change. Until then, the view stays as it is and
- * may be out of date. To find out whether this process itself is still a member, use a {@link
+ * may be out of date: see {@link #problem}. To find out whether this process itself is still a member, use a {@link
  * io.groupmembership.protocol.client.Lease}.
  *
  * <p>Thread-safe.
@@ -43,30 +48,31 @@ public final class GroupWatch implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+    private static final System.Logger LOG = System.getLogger(GroupWatch.class.getName());
 
-    /** Three times the interval of the comments that nodes send to keep a stream alive. */
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
+    /** Between two warnings about one outage. */
+    private static final Duration QUIET = Duration.ofMinutes(1);
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
-
-    private final List<URI> streams;
-    private final HttpClient http;
-    private final Supplier<Optional<String>> token;
+    private final String name;
+    private final int servers;
+    private final NodeStream stream;
+    private final Thread follower;
     private final List<ViewListener> listeners = new CopyOnWriteArrayList<>();
-    private final Thread follower = Thread.ofVirtual().name("group watch").unstarted(this::follow);
-    private final KnownView known = new KnownView();
     private @Nullable View view;
     private long received;
-    private volatile long heardNanos;
-    private volatile boolean closed;
+    private volatile Optional<String> problem = Optional.empty();
 
-    private GroupWatch(List<URI> streams, HttpClient http, Supplier<Optional<String>> token) {
-        this.streams = List.copyOf(streams);
-        this.http = http;
-        this.token = token;
+    private GroupWatch(Servers servers, String path, String name) {
+        this.name = name;
+        this.servers = Set.copyOf(servers.urls()).size();
+        this.stream = servers.stream(path);
+        this.follower = new Thread(this::follow, "watch of " + name);
+        follower.setDaemon(true);
         follower.start();
+    }
+
+    static GroupWatch of(Servers servers, String namespacePath, String group) {
+        return new GroupWatch(servers, Servers.groupPath(namespacePath, group) + "?watch=true", "the group " + group);
     }
 
     /**
@@ -75,12 +81,12 @@ public final class GroupWatch implements AutoCloseable {
      * @param agent the URL of this process's agent, such as {@code http://127.0.0.1:7117}
      */
     public static GroupWatch ofAgent(URI agent) {
-        return new GroupWatch(List.of(agent.resolve("/v1/watch")), plain(), Optional::empty);
+        return new GroupWatch(Servers.ofAgent(agent), "/v1/watch", "the agent's group");
     }
 
     /** Watches any group. The nodes must accept anonymous requests in plain text. */
     public static GroupWatch ofNodes(List<URI> nodes, String namespace, String group) {
-        return ofNodes(nodes, namespace, group, plain(), Optional::empty);
+        return of(Servers.plain(nodes), Servers.namespacePath(namespace), group);
     }
 
     /**
@@ -91,23 +97,7 @@ public final class GroupWatch implements AutoCloseable {
      */
     public static GroupWatch ofNodes(
             List<URI> nodes, String namespace, String group, HttpClient http, Supplier<Optional<String>> token) {
-        if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("nodes must not be empty");
-        }
-        String path = "/v1/namespaces/" + namespace + "/groups/" + group + "?watch=true";
-        return new GroupWatch(nodes.stream().map(node -> below(node, path)).toList(), http, token);
-    }
-
-    /** Keeps the path of the node's URL, which a proxy may need. */
-    static URI below(URI node, String path) {
-        return node.resolve(Objects.toString(node.getRawPath(), "").replaceFirst("/+$", "") + path);
-    }
-
-    static HttpClient plain() {
-        return HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_LIMIT)
-                .build();
+        return of(Servers.of(nodes, http, token), Servers.namespacePath(namespace), group);
     }
 
     /** The newest view; empty until the first one arrives. */
@@ -120,11 +110,17 @@ public final class GroupWatch implements AutoCloseable {
         long endNanos = System.nanoTime() + limit.toNanos();
         for (long left = limit.toMillis(); view == null; left = (endNanos - System.nanoTime()) / 1_000_000) {
             if (left <= 0) {
-                throw new TimeoutException("no view arrived within " + limit);
+                throw new TimeoutException("no view arrived within " + limit
+                        + problem.map(why -> ": " + why).orElse(""));
             }
             wait(left);
         }
         return Objects.requireNonNull(view);
+    }
+
+    /** Why no server serves the stream, once all have failed; empty again as soon as one does. */
+    public Optional<String> problem() {
+        return problem;
     }
 
     /** The leader; empty if there is none, or if no view has arrived yet. */
@@ -138,7 +134,7 @@ public final class GroupWatch implements AutoCloseable {
      * Calls the listener with the current view, if there is one, and with each later view.
      *
      * @param listener gets the current view on this thread, and later ones on the thread that reads the stream, which
-     *     waits for it
+     *     waits for it. If it throws, that is logged, and it gets the next view all the same
      */
     public void onChange(Consumer<View> listener) {
         ViewListener added = new ViewListener(listener);
@@ -154,92 +150,104 @@ public final class GroupWatch implements AutoCloseable {
         }
     }
 
-    // ---- following
-
     private void follow() {
-        for (int turn = 0; !closed; turn++) {
-            try {
-                read(streams.get(turn % streams.size()));
-            } catch (IOException e) {
-                // resume at the next server
-            } catch (InterruptedException e) {
-                return;
-            }
-            try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException e) {
-                return;
-            }
-        }
-    }
-
-    private void read(URI stream) throws IOException, InterruptedException {
-        // with HTTP/2, closing a silent stream would keep its dead connection, and the next stream would use it again
-        HttpRequest.Builder request = HttpRequest.newBuilder(stream)
-                .version(HttpClient.Version.HTTP_1_1)
-                .timeout(ANSWER_LIMIT)
-                .header("Accept", "text/event-stream");
-        known.position().ifPresent(id -> request.header("Last-Event-ID", id));
-        token.get().ifPresent(text -> request.header("Authorization", "Bearer " + text));
-        HttpResponse<InputStream> response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-        try (InputStream body = response.body()) {
-            if (response.statusCode() != 200) {
-                throw new IOException(stream + " answered with status " + response.statusCode());
-            }
-            heardNanos = System.nanoTime();
-            Thread silence = Thread.ofVirtual().start(() -> closeIfSilent(body));
-            try {
-                EventStream events = new EventStream(body, () -> heardNanos = System.nanoTime());
-                while (!closed) {
-                    Optional<Event<Boolean>> event = events.next(this::take);
-                    if (event.isEmpty()) {
-                        return;
-                    }
-                    known.reached(event.get().id());
-                    if (Boolean.TRUE.equals(event.get().data())) {
-                        publish();
-                    }
-                }
-            } finally {
-                silence.interrupt();
-            }
-        }
-    }
-
-    /** Processes an event; returns whether it changed the view. */
-    private boolean take(String type, InputStream data) throws IOException {
-        return switch (type) {
-            case "snapshot", "reset" -> known.replace(JSON.readValue(data, View.class));
-            case "view" -> known.change(JSON.readValue(data, ViewChange.class));
-            default -> false;
-        };
-    }
-
-    private void closeIfSilent(InputStream body) {
         try {
-            while (System.nanoTime() - heardNanos < SILENCE_LIMIT.toNanos()) {
-                Thread.sleep(SILENCE_LIMIT.dividedBy(10));
-            }
-            body.close();
-        } catch (IOException | InterruptedException e) {
-            // the stream is over
+            stream.follow(new Reader());
+        } catch (InterruptedException e) {
+            // closed
         }
     }
 
-    private void publish() {
-        View next = known.view();
+    private final class Reader implements NodeStream.Reader {
+        private final KnownView known = new KnownView();
+
+        /** Why each server has failed since a stream last worked. */
+        private final Map<URI, String> failures = new LinkedHashMap<>();
+
+        /** Whether the next event is invalid, so that resuming is no success yet. */
+        private boolean unreadable;
+
+        private long warnedNanos = System.nanoTime() - QUIET.toNanos();
+
+        @Override
+        public Optional<String> position() {
+            return known.position();
+        }
+
+        @Override
+        public void read(InputStream body) throws IOException {
+            if (known.position().isPresent() && !unreadable) {
+                works();
+            }
+            EventStream events = new EventStream(body);
+            while (!stream.isStopped()) {
+                Optional<Event<Boolean>> event = events.next(this::take);
+                if (event.isEmpty()) {
+                    return;
+                }
+                known.reached(event.get().id());
+                if (Boolean.TRUE.equals(event.get().data())) {
+                    works();
+                    publish(known.view());
+                }
+            }
+        }
+
+        /** Processes an event; returns whether it changed the view. */
+        private boolean take(String type, InputStream data) throws IOException {
+            return switch (type) {
+                case "snapshot", "reset" -> known.replace(JSON.readValue(data, View.class));
+                case "view" -> known.change(JSON.readValue(data, ViewChange.class));
+                default -> false;
+            };
+        }
+
+        private void works() {
+            failures.clear();
+            unreadable = false;
+            if (problem.isPresent()) {
+                problem = Optional.empty();
+                LOG.log(Level.INFO, "following " + name);
+            }
+        }
+
+        @Override
+        public void ended(Failure why, boolean wasRead) {
+            // a stream that has worked may simply have reached its age
+            unreadable |= why.cause() instanceof JacksonException;
+            if (wasRead && known.position().isPresent() && !unreadable) {
+                return;
+            }
+            failures.put(why.server(), why.message());
+            if (failures.size() < servers) {
+                return;
+            }
+            String reasons = String.join("; ", failures.values());
+            problem = Optional.of(reasons);
+            if (System.nanoTime() - warnedNanos >= QUIET.toNanos()) {
+                warnedNanos = System.nanoTime();
+                LOG.log(Level.WARNING, "can't follow " + name + ", trying again: " + reasons);
+            }
+        }
+    }
+
+    private void publish(View next) {
         long number;
         synchronized (this) {
             view = next;
             number = ++received;
             notifyAll();
         }
-        listeners.forEach(listener -> listener.accept(number, next));
+        for (ViewListener listener : listeners) {
+            listener.accept(number, next);
+            // a listener may have set the flag, but only close() ends the watch
+            var unused = Thread.interrupted();
+        }
     }
 
     @Override
     public void close() {
-        closed = true;
+        stream.stop();
         follower.interrupt();
     }
 }

@@ -1,13 +1,17 @@
 package io.groupmembership.client;
 
-import io.groupmembership.client.NodeCalls.Answer;
+import static io.groupmembership.client.Servers.accepted;
+import static io.groupmembership.client.Servers.check;
+
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.NodeCalls;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.Keys;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +26,7 @@ import java.util.function.Supplier;
  * The keys of one namespace:
  *
  * <pre>
- * KeyValues keys = KeyValues.ofNodes(nodes, "default");
+ * KeyValues keys = MembershipClient.create().keys();
  * keys.ifLeader("payments", token).put("payments/offset", bytes);
  * </pre>
  *
@@ -35,8 +39,6 @@ import java.util.function.Supplier;
 public final class KeyValues {
     /** The version of a key that does not exist. */
     public static final long ABSENT = 0;
-
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final NodeCalls calls;
     private final String namespacePath;
@@ -75,6 +77,10 @@ public final class KeyValues {
         }
     }
 
+    KeyValues(NodeCalls calls, String namespacePath) {
+        this(calls, namespacePath, Optional.empty());
+    }
+
     private KeyValues(NodeCalls calls, String namespacePath, Optional<Leader> leader) {
         this.calls = calls;
         this.namespacePath = namespacePath;
@@ -83,18 +89,17 @@ public final class KeyValues {
 
     /** The nodes must accept anonymous requests in plain text. */
     public static KeyValues ofNodes(List<URI> nodes, String namespace) {
-        return ofNodes(nodes, namespace, GroupWatch.plain(), Optional::empty);
+        return new KeyValues(Servers.plain(nodes).calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
     }
 
     /**
      * @param http has the CAs to trust and the client certificate, if there is one
-     * @param bearerToken is called before each call
+     * @param bearerToken is called before each request
      */
     public static KeyValues ofNodes(
             List<URI> nodes, String namespace, HttpClient http, Supplier<Optional<String>> bearerToken) {
-        check("namespace", Names.namespaceProblem(namespace));
         return new KeyValues(
-                new NodeCalls(nodes, http, bearerToken, LIMIT), "/v1/namespaces/" + namespace, Optional.empty());
+                Servers.of(nodes, http, bearerToken).calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
     }
 
     /** The same keys, with another time limit for each request. */
@@ -120,10 +125,10 @@ public final class KeyValues {
     /** Empty if the key does not exist. */
     public Optional<Entry> get(String key) throws IOException, InterruptedException {
         check("key", Names.keyProblem(key));
-        Answer answer = calls.read(namespacePath + "/kv/" + key);
+        Answer answer = calls.send(Request.get(namespacePath + "/kv/" + key));
         return answer.code().equals("key-not-found")
                 ? Optional.empty()
-                : Optional.of(new Entry(key, accepted(answer).response().body(), version(answer)));
+                : Optional.of(new Entry(key, accepted(answer).body(), version(answer)));
     }
 
     /** All keys with a prefix, in order. A long list takes several reads, so it need not be the state of one moment. */
@@ -132,9 +137,9 @@ public final class KeyValues {
         List<Entry> entries = new ArrayList<>();
         String after = "";
         while (true) {
-            Answer answer =
-                    accepted(calls.read(namespacePath + "/kv?values=true&prefix=" + prefix + "&after=" + after));
-            Keys page = NodeCalls.JSON.readValue(answer.response().body(), Keys.class);
+            Answer answer = accepted(
+                    calls.send(Request.get(namespacePath + "/kv?values=true&prefix=" + prefix + "&after=" + after)));
+            Keys page = answer.json(Keys.class);
             for (Keys.Key key : page.keys()) {
                 byte[] value = key.content().orElseThrow(() -> olderNode(answer, "a list with values"));
                 entries.add(new Entry(key.key(), value, key.version()));
@@ -148,7 +153,7 @@ public final class KeyValues {
 
     /** Sets a value, whether or not the key exists, and returns its version. */
     public long put(String key, byte[] value) throws IOException, InterruptedException {
-        return version(accepted(write(key, putting(value))));
+        return version(accepted(write(putting(key, value))));
     }
 
     /**
@@ -159,10 +164,9 @@ public final class KeyValues {
      */
     public OptionalLong compareAndSet(String key, long version, byte[] value) throws IOException, InterruptedException {
         Answer answer = write(
-                key,
                 version == ABSENT
-                        ? putting(value).header("If-None-Match", "*")
-                        : putting(value).header("If-Match", tag(version)));
+                        ? putting(key, value).header("If-None-Match", "*")
+                        : putting(key, value).header("If-Match", tag(version)));
         return answer.code().equals("condition-failed")
                 ? OptionalLong.empty()
                 : OptionalLong.of(version(accepted(answer)));
@@ -170,12 +174,12 @@ public final class KeyValues {
 
     /** Deletes a key; false if it did not exist. */
     public boolean delete(String key) throws IOException, InterruptedException {
-        return deleted(write(key, HttpRequest.newBuilder().DELETE()));
+        return deleted(write(deleting(key)));
     }
 
     /** Deletes a key only if it has this version; false if it has another, or does not exist. */
     public boolean compareAndDelete(String key, long version) throws IOException, InterruptedException {
-        return deleted(write(key, HttpRequest.newBuilder().DELETE().header("If-Match", tag(version))));
+        return deleted(write(deleting(key).header("If-Match", tag(version))));
     }
 
     private static boolean deleted(Answer answer) throws IOException {
@@ -184,40 +188,41 @@ public final class KeyValues {
                 && accepted(answer).status() == 204;
     }
 
-    private Answer write(String key, HttpRequest.Builder request) throws IOException, InterruptedException {
-        check("key", Names.keyProblem(key));
+    private Answer write(Request request) throws IOException, InterruptedException {
+        Answer answer = calls.send(request);
         if (leader.isEmpty()) {
-            return calls.write(request, namespacePath + "/kv/" + key);
+            return answer;
         }
-        String group = leader.get().group;
-        long token = leader.get().token;
-        Answer answer = calls.write(request, namespacePath + "/groups/" + group + "/if-leader/" + token + "/kv/" + key);
         return switch (answer.code()) {
-            case "not-leader" -> throw new NotLeaderException(group, token);
+            case "not-leader" -> throw new NotLeaderException(leader.get().group, leader.get().token);
             case "not-found" -> throw olderNode(answer, "a write as the leader");
             default -> answer;
         };
     }
 
-    private static HttpRequest.Builder putting(byte[] value) {
+    private Request putting(String key, byte[] value) {
         if (value.length > Limits.VALUE_BYTES) {
             throw new IllegalArgumentException("value must have at most " + Limits.VALUE_BYTES + " bytes");
         }
-        return HttpRequest.newBuilder()
-                .header("Content-Type", "application/octet-stream")
-                .PUT(HttpRequest.BodyPublishers.ofByteArray(value));
+        return Request.write("PUT", writePath(key), value).header("Content-Type", "application/octet-stream");
     }
 
-    private static Answer accepted(Answer answer) throws IOException {
-        if (answer.status() >= 300) {
-            throw answer.failure();
-        }
-        return answer;
+    private Request deleting(String key) {
+        return Request.write("DELETE", writePath(key), null);
+    }
+
+    private String writePath(String key) {
+        check("key", Names.keyProblem(key));
+        return namespacePath
+                + leader.map(one -> "/groups/" + one.group + "/if-leader/" + one.token)
+                        .orElse("")
+                + "/kv/" + key;
     }
 
     private static RefusedException olderNode(Answer answer, String feature) {
         return new RefusedException(
-                "older-node", answer.node() + " runs a release that is too old for " + feature + ": upgrade the nodes");
+                "older-node",
+                answer.server() + " runs a release that is too old for " + feature + ": upgrade the nodes");
     }
 
     private static String tag(long version) {
@@ -226,17 +231,10 @@ public final class KeyValues {
 
     private static long version(Answer answer) throws IOException {
         // a proxy that compresses makes the tag weak
-        String number =
-                answer.response().headers().firstValue("ETag").orElse("").replaceAll("W/|\"", "");
+        String number = answer.header("ETag").orElse("").replaceAll("W/|\"", "");
         if (!number.matches("\\d{1,18}")) {
-            throw new IOException(answer.node() + " answered without a version: is it a group membership node?");
+            throw new IOException(answer.server() + " answered without a version: is it a group membership node?");
         }
         return Long.parseLong(number);
-    }
-
-    private static void check(String name, Optional<String> problem) {
-        if (problem.isPresent()) {
-            throw new IllegalArgumentException(name + " " + problem.get());
-        }
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.client;
 
 import java.io.IOException;
 
-/** A node has refused a request. It changed nothing. */
+/** A node or an agent has refused a request. It changed nothing. */
 public class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 
 /** Keeps views in order if two threads report them: a view that arrives after a later one is dropped. */
 final class ViewListener {
+    private static final System.Logger LOG = System.getLogger(GroupWatch.class.getName());
+
     private final Consumer<View> consumer;
     private long last;
 
@@ -16,7 +18,11 @@ final class ViewListener {
     synchronized void accept(long number, View view) {
         if (number > last) {
             last = number;
-            consumer.accept(view);
+            try {
+                consumer.accept(view);
+            } catch (RuntimeException | Error e) {
+                LOG.log(System.Logger.Level.WARNING, "a listener of the group " + view.group() + " failed", e);
+            }
         }
     }
 }

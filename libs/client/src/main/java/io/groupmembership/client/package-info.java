@@ -1,4 +1,4 @@
-/** Lets applications watch the members of a group. For leases, see {@link io.groupmembership.protocol.client.Lease}. */
+/** Groups, keys and leases for applications. Begin with {@link io.groupmembership.client.MembershipClient}. */
 @NullMarked
 package io.groupmembership.client;
 

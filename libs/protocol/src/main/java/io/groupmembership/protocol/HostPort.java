@@ -1,8 +1,10 @@
 package io.groupmembership.protocol;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A host and a port: {@code 10.1.2.3:7000}, {@code [2001:db8::1]:7000} or {@code db.example:7000}.
@@ -45,7 +47,9 @@ public record HostPort(String host, int port) {
     public boolean isLoopback() {
         String name = host.toLowerCase(Locale.ROOT);
         if (isIpv4(name) || isIpv6(name)) {
-            return InetAddress.ofLiteral(name).isLoopbackAddress();
+            return name.indexOf(':') < 0
+                    ? name.startsWith("127.")
+                    : Ipv6.parse(name).filter(InetAddress::isLoopbackAddress).isPresent();
         }
         return name.equals("localhost") || name.endsWith(".localhost") || name.equals("localhost.localdomain");
     }
@@ -63,13 +67,22 @@ public record HostPort(String host, int port) {
         boolean shape = text.indexOf(':') >= 0
                 && text.length() <= 64
                 && text.chars().allMatch(c -> HexFormat.isHexDigit(c) || c == ':' || c == '.');
-        if (!shape) {
-            return false;
-        }
-        try {
-            return !InetAddress.ofLiteral(text).isAnyLocalAddress();
-        } catch (IllegalArgumentException e) {
-            return false;
+        return shape
+                && Ipv6.parse(text)
+                        .filter(address -> !address.isAnyLocalAddress())
+                        .isPresent();
+    }
+
+    /** Java 17 has no method that only parses an address. */
+    private static final class Ipv6 {
+        /** With the brackets, the JDK refuses any other text instead of asking a name server. */
+        @SuppressWarnings("AddressSelection")
+        static Optional<InetAddress> parse(String text) {
+            try {
+                return Optional.of(InetAddress.getByName("[" + text + "]"));
+            } catch (UnknownHostException | IllegalArgumentException e) {
+                return Optional.empty();
+            }
         }
     }
 

@@ -55,7 +55,7 @@ public record ServerUrls(List<ServerUrl> urls) {
      */
     public static ServerUrls parse(String text, boolean tlsUnlessSaid) {
         List<ServerUrl> urls = parseEach(text, tlsUnlessSaid);
-        boolean tls = urls.getFirst().tls();
+        boolean tls = urls.get(0).tls();
         if (urls.stream().anyMatch(url -> url.tls() != tls)) {
             throw new IllegalArgumentException("must be all http:// or all https://");
         }

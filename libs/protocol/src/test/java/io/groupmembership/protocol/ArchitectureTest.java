@@ -64,6 +64,8 @@ class ArchitectureTest {
     @Test
     void theProtocolResolvesNoName() {
         noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName(HostPort.class.getName() + "$Ipv6")
                 .should()
                 .callMethod(java.net.InetAddress.class, "getByName", String.class)
                 .orShould()

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.evidence;
 
+import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
@@ -9,7 +10,7 @@ import io.groupmembership.operator.pod.PodInfo;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,21 +112,17 @@ public final class ReadinessReporter implements AutoCloseable {
     /** The incarnation may have left in the meantime: then there is nothing to report. */
     private void tell(GroupKey group, MirroredMember member, String field, boolean value)
             throws IOException, InterruptedException {
-        int status = node.ask(
-                "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/" + member.memberId()
-                        + "?incarnation=" + member.incarnation(),
-                HttpRequest.newBuilder()
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"" + field + "\":" + value + "}")),
-                response -> {
-                    boolean over = response.status() == 404
-                            || (response.status() == 409 && !response.body().contains("older-node"));
-                    if (response.status() != 200 && !over) {
-                        throw new IOException(response.node() + " answered with status " + response.status() + ": "
-                                + response.body());
-                    }
-                    return response.status();
-                });
+        String path = "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/"
+                + member.memberId() + "?incarnation=" + member.incarnation();
+        byte[] body = ("{\"" + field + "\":" + value + "}").getBytes(StandardCharsets.UTF_8);
+        int status = node.ask(new Request("POST", path, Map.of(), body), answer -> {
+            boolean over = answer.status() == 404
+                    || (answer.status() == 409 && !answer.code().equals("older-node"));
+            if (answer.status() != 200 && !over) {
+                throw new IOException(answer.described());
+            }
+            return answer.status();
+        });
         LOG.debug("{} {}: {}: {}, status {}", group, member.memberId(), field, value, status);
     }
 

@@ -3,13 +3,14 @@ package io.groupmembership.operator.group;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.Removal;
 import java.io.IOException;
-import java.net.http.HttpRequest;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads and sets policies at the nodes, and asks why memberships ended. */
@@ -36,28 +37,21 @@ final class NodeApi {
     }
 
     Answer policy(GroupKey group) throws InterruptedException {
-        return ask(group, HttpRequest.newBuilder().GET());
+        return ask(Request.get(path(group) + "/policy"));
     }
 
     Answer putPolicy(GroupKey group, Policy policy) throws InterruptedException, IOException {
-        return ask(
-                group,
-                HttpRequest.newBuilder()
-                        .header("Content-Type", "application/json")
-                        .PUT(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(policy))));
+        return ask(new Request("PUT", path(group) + "/policy", Map.of(), JSON.writeValueAsBytes(policy)));
     }
 
     /** The last removal under this id; empty if the nodes have no record, or can't be reached. */
     Optional<Removal> removal(GroupKey group, String memberId) throws InterruptedException {
         try {
-            return node.ask(
-                    path(group) + "/removals/" + memberId,
-                    HttpRequest.newBuilder().GET(),
-                    response -> switch (response.status()) {
-                        case 200 -> Optional.of(JSON.readValue(response.body(), Removal.class));
-                        case 404 -> Optional.empty();
-                        default -> throw new IOException(detail(response));
-                    });
+            return node.ask(Request.get(path(group) + "/removals/" + memberId), response -> switch (response.status()) {
+                case 200 -> Optional.of(JSON.readValue(response.body(), Removal.class));
+                case 404 -> Optional.empty();
+                default -> throw new IOException(detail(response));
+            });
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -67,15 +61,15 @@ final class NodeApi {
         return "/v1/namespaces/" + group.namespace() + "/groups/" + group.name();
     }
 
-    private Answer ask(GroupKey group, HttpRequest.Builder request) throws InterruptedException {
+    private Answer ask(Request request) throws InterruptedException {
         try {
-            return node.ask(path(group) + "/policy", request, NodeApi::answer);
+            return node.ask(request, NodeApi::answer);
         } catch (IOException e) {
             return new Answer.Unreachable(String.valueOf(e.getMessage()));
         }
     }
 
-    private static Answer answer(AnyNode.Response response) throws IOException {
+    private static Answer answer(io.groupmembership.client.http.Answer response) throws IOException {
         return switch (response.status()) {
             case 200 -> new Answer.Is(JSON.readValue(response.body(), Policy.class));
             case 429, 502, 503, 504 -> throw new IOException(detail(response));
@@ -83,7 +77,7 @@ final class NodeApi {
         };
     }
 
-    private static String detail(AnyNode.Response response) {
+    private static String detail(io.groupmembership.client.http.Answer response) {
         try {
             return JSON.readValue(response.body(), Problem.class).detail();
         } catch (IOException e) {

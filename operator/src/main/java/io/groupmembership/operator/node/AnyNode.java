@@ -1,34 +1,58 @@
 package io.groupmembership.operator.node;
 
-import io.groupmembership.operator.connection.SilenceLimit;
+import io.groupmembership.client.http.Failure;
+import io.groupmembership.client.http.HttpClientTransport;
+import io.groupmembership.client.http.NodeCalls;
+import io.groupmembership.client.http.NotServedException;
+import io.groupmembership.client.http.Request;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
-/** Sends requests to the nodes of a cluster, one after the other, until one answers. */
+/** Asks each node of a cluster at most once, because the operator's work queues repeat what has failed. */
 public final class AnyNode {
     /** A node answers within 5 s, even if only with an error. */
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(6);
+    private static final Duration LIMIT_FOR_EACH_NODE = Duration.ofSeconds(6);
 
     private static final int MAX_BYTES = 64 * 1024;
 
-    private final HttpClient http;
+    private final NodeCalls calls;
     private final Supplier<List<URI>> nodes;
 
     /** @param nodes base URLs, asked before each request */
     public AnyNode(HttpClient http, Supplier<List<URI>> nodes) {
-        this.http = http;
+        this.calls = new NodeCalls(transport(http), nodes, LIMIT_FOR_EACH_NODE, NodeCalls.Retry.NEVER);
         this.nodes = nodes;
     }
 
-    /** @param body limited to 64 KiB */
+    /** The operator has a certificate instead of a token, and reads only small answers as a whole. */
+    public static HttpClientTransport transport(HttpClient http) {
+        return new HttpClientTransport(http, Optional::empty, MAX_BYTES);
+    }
+
+    /** @throws IOException the last node's failure, if none has answered; a node may still have carried out the request */
+    public <T> T ask(Request request, NodeCalls.Reader<T> reader) throws IOException, InterruptedException {
+        try {
+            return calls.withLimit(LIMIT_FOR_EACH_NODE.multipliedBy(nodes.get().size()))
+                    .send(request, reader);
+        } catch (NotServedException e) {
+            throw !e.failures().isEmpty() && e.failures().getLast() instanceof Failure.Refused refused
+                    ? refused.cause()
+                    : e;
+        }
+    }
+
+    /** A response with its body as text. */
     public record Response(URI node, int status, String body) {}
 
     /** Interprets a response. */
@@ -38,38 +62,43 @@ public final class AnyNode {
         T read(Response response) throws IOException;
     }
 
-    /**
-     * @param request without its URI
-     * @throws IOException the last node's failure, if none has answered; a node may still have carried out the request
-     */
+    /** @param request without its URI; its body, if it has one, is JSON */
     public <T> T ask(String path, HttpRequest.Builder request, Reader<T> reader)
             throws IOException, InterruptedException {
-        IOException last = new IOException("no node is known");
-        for (URI node : nodes.get()) {
-            try {
-                return reader.read(send(
-                        node,
-                        request.copy()
-                                .uri(node.resolve(path))
-                                .timeout(ANSWER_WITHIN)
-                                .build()));
-            } catch (IOException e) {
-                last = e;
-            }
-        }
-        throw last;
+        HttpRequest built = request.copy().uri(URI.create("http://node")).build();
+        return ask(
+                new Request(
+                        built.method(),
+                        path,
+                        Map.of(),
+                        built.bodyPublisher().map(AnyNode::bytes).orElse(null)),
+                answer -> reader.read(new Response(
+                        answer.server(), answer.status(), new String(answer.body(), StandardCharsets.UTF_8))));
     }
 
-    private Response send(URI node, HttpRequest request) throws IOException, InterruptedException {
-        try {
-            HttpResponse<InputStream> response =
-                    http.send(request, SilenceLimit.of(HttpResponse.BodyHandlers.ofInputStream(), ANSWER_WITHIN));
-            try (InputStream body = response.body()) {
-                return new Response(
-                        node, response.statusCode(), new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+    private static byte[] bytes(HttpRequest.BodyPublisher body) {
+        HttpResponse.BodySubscriber<byte[]> all = HttpResponse.BodySubscribers.ofByteArray();
+        body.subscribe(new Flow.Subscriber<ByteBuffer>() {
+            @Override
+            public void onSubscribe(Flow.Subscription subscription) {
+                all.onSubscribe(subscription);
             }
-        } catch (IOException e) {
-            throw new IOException(node + ": " + e.getMessage(), e);
-        }
+
+            @Override
+            public void onNext(ByteBuffer item) {
+                all.onNext(List.of(item));
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                all.onError(failure);
+            }
+
+            @Override
+            public void onComplete() {
+                all.onComplete();
+            }
+        });
+        return all.getBody().toCompletableFuture().join();
     }
 }

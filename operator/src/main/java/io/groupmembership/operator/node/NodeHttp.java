@@ -1,9 +1,9 @@
 package io.groupmembership.operator.node;
 
+import io.groupmembership.client.http.HttpClientTransport;
 import io.groupmembership.protocol.HostPort;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
@@ -13,10 +13,8 @@ import javax.net.ssl.SSLParameters;
  * @param scheme of their URLs: http or https
  */
 public record NodeHttp(HttpClient client, String scheme) implements AutoCloseable {
-    private static final Duration CONNECT_WITHIN = Duration.ofSeconds(2);
-
     public static NodeHttp plain() {
-        return new NodeHttp(builder().build(), "http");
+        return new NodeHttp(HttpClientTransport.clientBuilder().build(), "http");
     }
 
     /** @param context verifies the nodes' certificates, and has the client's own */
@@ -24,11 +22,11 @@ public record NodeHttp(HttpClient client, String scheme) implements AutoCloseabl
         SSLParameters parameters = new SSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
         return new NodeHttp(
-                builder().sslContext(context).sslParameters(parameters).build(), "https");
-    }
-
-    private static HttpClient.Builder builder() {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_WITHIN);
+                HttpClientTransport.clientBuilder()
+                        .sslContext(context)
+                        .sslParameters(parameters)
+                        .build(),
+                "https");
     }
 
     /** The base URL of a node's port. */

@@ -1,13 +1,13 @@
 package io.groupmembership.bench.training;
 
 import io.groupmembership.cli.CliFailure;
-import io.groupmembership.cli.http.Answer;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Request;
 import io.groupmembership.cli.local.LocalCluster;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.BatchJoinRequest;
 import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.LeaderRequest;

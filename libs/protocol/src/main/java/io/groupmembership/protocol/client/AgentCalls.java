@@ -49,13 +49,13 @@ final class AgentCalls {
             }
             InputStream in = connection.getInputStream();
             if (!"text/event-stream".equals(connection.getContentType())) {
-                var _ = answers.test(text(in));
+                var unused = answers.test(text(in));
                 return true;
             }
             EventStream events = new EventStream(in);
             Optional<String> answer;
             do {
-                answer = events.next((_, data) -> text(data)).map(EventStream.Event::data);
+                answer = events.next((type, data) -> text(data)).map(EventStream.Event::data);
             } while (answer.filter(answers).isPresent());
             return true;
         } finally {

@@ -36,7 +36,8 @@ final class LeadCallbacks {
         this.listener = listener;
         this.agent = agent;
         this.leading = leading;
-        this.thread = Thread.ofPlatform().name("lease callbacks").daemon().unstarted(this::run);
+        this.thread = new Thread(this::run, "lease callbacks");
+        thread.setDaemon(true);
     }
 
     void start() {
@@ -59,7 +60,7 @@ final class LeadCallbacks {
         news.release();
         try {
             if (!thread.equals(Thread.currentThread())) {
-                thread.join(limit);
+                TimeUnit.NANOSECONDS.timedJoin(thread, limit.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -114,7 +115,7 @@ final class LeadCallbacks {
     /** A leader checks often, because a wait does not count the time during which the machine is suspended. */
     private void awaitNews() {
         try {
-            var _ = news.tryAcquire(announced == 0 ? IDLE_MILLIS : LeaseClock.LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = news.tryAcquire(announced == 0 ? IDLE_MILLIS : LeaseClock.LOOK_MILLIS, TimeUnit.MILLISECONDS);
             news.drainPermits();
         } catch (InterruptedException e) {
             // only a callback can have set the flag, and the listener still needs this thread

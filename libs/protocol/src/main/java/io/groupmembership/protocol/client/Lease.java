@@ -33,9 +33,9 @@ import java.util.Optional;
  * <p>In a pod each run of the application has an incarnation of its own. This class tells the agent when its container
  * was started, and so never gets the incarnation of a previous run.
  *
- * <p>{@link #isValid} is never true if the agent uses another clock than this process. Native access
- * ({@code --enable-native-access}) makes the clock exact; without it the lease ends up to a hundredth of a second
- * early. Thread-safe.
+ * <p>{@link #isValid} is never true if the agent uses another clock than this process. From Java 23 on, native
+ * access ({@code --enable-native-access}) makes the clock exact; without it the lease ends up to a hundredth of a
+ * second early. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
     /** Between two requests to an agent that is older, or has ended its stream. */
@@ -85,7 +85,8 @@ public final class Lease implements AutoCloseable {
         this.agent = new AgentCalls(agent);
         this.clock = bootClock;
         this.comparable = bootClock.source().isShared();
-        this.refreshing = Thread.ofPlatform().name("lease refresh").daemon().unstarted(this::refreshAgainAndAgain);
+        this.refreshing = new Thread(this::refreshAgainAndAgain, "lease refresh");
+        refreshing.setDaemon(true);
         this.callbacks = listener.map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
     }
 
@@ -165,7 +166,7 @@ public final class Lease implements AutoCloseable {
                 // if the agent does not answer, the lease is neither extended nor ended
             }
             try {
-                Thread.sleep(REFRESH);
+                Thread.sleep(REFRESH.toMillis());
             } catch (InterruptedException e) {
                 return;
             }

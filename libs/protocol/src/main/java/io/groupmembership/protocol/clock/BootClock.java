@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * <p>The first of these that works is used for the life of the process:
  * <ol>
- *   <li>CLOCK_BOOTTIME, if Java may call native code ({@code --enable-native-access}): 28 ns, no garbage
+ *   <li>CLOCK_BOOTTIME, if Java 23 or newer may call native code ({@code --enable-native-access}): 28 ns, no garbage
  *       ({@link System#nanoTime} took 24 ns there).
  *   <li>/proc/uptime, the same clock in hundredths of a second, at some microseconds per reading.
  *   <li>{@link System#nanoTime}, on systems with neither; whether it counts suspension depends on the system.

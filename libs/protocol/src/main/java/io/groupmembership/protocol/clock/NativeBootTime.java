@@ -1,10 +1,5 @@
 package io.groupmembership.protocol.clock;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
@@ -20,22 +15,13 @@ final class NativeBootTime implements LeaseClock {
     /** An array that C code can use as {@code struct timespec}, which is two numbers of 64 bits. */
     private static final class Timespec {
         final long[] fields = new long[2];
-        final MemorySegment segment = MemorySegment.ofArray(fields);
+        final Object segment = Foreign.addressOf(fields);
     }
 
     /** Linked at the first use. These are constants, so that a call is inlined. */
     private static final class Linked {
-        static final MethodHandle CLOCK_GETTIME = link();
+        static final MethodHandle CLOCK_GETTIME = Foreign.function("clock_gettime", true, "JAVA_INT", "ADDRESS");
         static final ThreadLocal<Timespec> TIMESPEC = ThreadLocal.withInitial(Timespec::new);
-
-        @SuppressWarnings("restricted")
-        private static MethodHandle link() {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("clock_gettime"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
-                    Linker.Option.critical(true));
-        }
     }
 
     private NativeBootTime() {}
@@ -43,28 +29,14 @@ final class NativeBootTime implements LeaseClock {
     /** {@code clock_nanosleep}. It blocks, so it needs these transitions, and memory that does not move. */
     private static final class LinkedSleep {
         private static final int TIMER_ABSTIME = 1;
-        static final MethodHandle CLOCK_NANOSLEEP = link();
-
-        @SuppressWarnings("restricted")
-        private static MethodHandle link() {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("clock_nanosleep"),
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.ADDRESS,
-                            ValueLayout.ADDRESS));
-        }
+        static final MethodHandle CLOCK_NANOSLEEP =
+                Foreign.function("clock_nanosleep", false, "JAVA_INT", "JAVA_INT", "ADDRESS", "ADDRESS");
+        static final Object NULL = Foreign.nullAddress();
     }
 
-    /** Empty on other systems, and if native access is not enabled, because the runtime would then warn or refuse. */
+    /** Empty on other systems, before Java 23, and without native access, because the runtime would warn or refuse. */
     static Optional<LeaseClock> open() {
-        boolean possible = System.getProperty("os.name").equals("Linux")
-                && ValueLayout.ADDRESS.byteSize() == Long.BYTES
-                && NativeBootTime.class.getModule().isNativeAccessEnabled();
-        if (!possible) {
+        if (!System.getProperty("os.name").equals("Linux") || !Foreign.isUsable()) {
             return Optional.empty();
         }
         try {
@@ -104,13 +76,15 @@ final class NativeBootTime implements LeaseClock {
 
     /** False if the system lacks or forbids this call, so that the caller sleeps in another way instead of spinning. */
     private static boolean slept(long endNanos) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment end = arena.allocate(2L * Long.BYTES, Long.BYTES);
-            end.set(ValueLayout.JAVA_LONG, 0, endNanos / NANOS_OF_SECOND);
-            end.set(ValueLayout.JAVA_LONG, Long.BYTES, endNanos % NANOS_OF_SECOND);
-            int result = (int) LinkedSleep.CLOCK_NANOSLEEP.invokeExact(
-                    CLOCK_BOOTTIME, LinkedSleep.TIMER_ABSTIME, end, MemorySegment.NULL);
-            return result == 0 || result == INTERRUPTED_CALL;
+        try {
+            Foreign.Copy end = Foreign.Copy.of(endNanos / NANOS_OF_SECOND, endNanos % NANOS_OF_SECOND);
+            try {
+                int result = (int) LinkedSleep.CLOCK_NANOSLEEP.invokeExact(
+                        CLOCK_BOOTTIME, LinkedSleep.TIMER_ABSTIME, end.address(), LinkedSleep.NULL);
+                return result == 0 || result == INTERRUPTED_CALL;
+            } finally {
+                end.arena().close();
+            }
         } catch (Throwable e) {
             throw new IllegalStateException("clock_nanosleep can't be called", e);
         }

@@ -2,7 +2,6 @@ package io.groupmembership.protocol.cluster;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,9 +24,7 @@ public final class PeerAddresses {
     /** Resolves no names: a machine's own name is often loopback there, and its real address everywhere else. */
     private static boolean isLoopback(RaftState.Peer peer) {
         try {
-            String host = HostPort.parse(peer.address()).host();
-            return host.equalsIgnoreCase("localhost")
-                    || InetAddress.ofLiteral(host).isLoopbackAddress();
+            return HostPort.parse(peer.address()).isLoopback();
         } catch (IllegalArgumentException e) {
             return false;
         }

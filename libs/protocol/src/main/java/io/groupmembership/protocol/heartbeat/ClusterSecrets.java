@@ -2,6 +2,7 @@ package io.groupmembership.protocol.heartbeat;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,7 +62,7 @@ public final class ClusterSecrets {
         byte[] secret;
         try {
             secret = Base64.getDecoder().decode(word);
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException e) {
             // the cause's message contains a character of the secret
             secret = new byte[0];
         }
@@ -77,7 +78,7 @@ public final class ClusterSecrets {
 
     /** The one that is used for sending. */
     public ClusterSecret inUse() {
-        return secrets.getLast();
+        return secrets.get(secrets.size() - 1);
     }
 
     /** The same secrets, with another one in use; its key id must be one of them. */
@@ -91,7 +92,9 @@ public final class ClusterSecrets {
 
     /** All of them, the one in use first. */
     public List<ClusterSecret> inUseFirst() {
-        return secrets.reversed();
+        List<ClusterSecret> reversed = new ArrayList<>(secrets);
+        Collections.reverse(reversed);
+        return List.copyOf(reversed);
     }
 
     /** The one with the key id of a datagram. */

@@ -29,7 +29,7 @@ public final class HeartbeatKey {
         byte[] key;
         try {
             key = Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException e) {
             // the cause's message contains a character of the key
             throw new IllegalArgumentException("key must be Base64");
         }

@@ -26,6 +26,7 @@ public record Drift(int perMille) {
 
     /** The time to wait, by this side's own clock, until a term measured by another clock has surely ended. */
     public long waited(long termNanos) {
-        return Math.ceilDiv(Math.multiplyExact(termNanos, WHOLE + perMille), WHOLE);
+        // rounds up
+        return -Math.floorDiv(-Math.multiplyExact(termNanos, WHOLE + perMille), WHOLE);
     }
 }

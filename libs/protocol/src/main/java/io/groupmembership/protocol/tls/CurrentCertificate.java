@@ -38,7 +38,7 @@ final class CurrentCertificate extends X509ExtendedKeyManager {
             return alias == null
                     ? Optional.empty()
                     : live.ofVersion(Long.parseLong(alias)).flatMap(TlsMaterial::identity);
-        } catch (NumberFormatException _) {
+        } catch (NumberFormatException e) {
             return Optional.empty();
         }
     }

@@ -48,7 +48,7 @@ public record DistinguishedName(Optional<String> commonName, List<String> organi
             throw new IllegalStateException("attributes in memory can be read", e);
         }
         return new DistinguishedName(
-                commonNames.size() == 1 ? Optional.of(commonNames.getFirst()) : Optional.empty(), organizations);
+                commonNames.size() == 1 ? Optional.of(commonNames.get(0)) : Optional.empty(), organizations);
     }
 
     private static void addText(Attribute attribute, List<String> texts) throws NamingException {

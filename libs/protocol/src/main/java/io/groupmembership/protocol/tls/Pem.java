@@ -95,7 +95,7 @@ public final class Pem {
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin + KEY_BEGIN.length(), end));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (GeneralSecurityException | IllegalArgumentException _) {
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
             // the cause's message could quote the key
             throw new GeneralSecurityException("has no private key of the certificate's algorithm, " + algorithm);
         }

@@ -41,7 +41,7 @@ record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identi
     /** This side's certificate and key. */
     record Identity(List<X509Certificate> chain, PrivateKey key) {
         X509Certificate certificate() {
-            return chain.getFirst();
+            return chain.get(0);
         }
 
         @Override
@@ -97,7 +97,7 @@ record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identi
         } catch (GeneralSecurityException e) {
             throw new TlsException(certificateFile + ": " + e.getMessage(), e);
         }
-        PublicKey publicKey = chain.getFirst().getPublicKey();
+        PublicKey publicKey = chain.get(0).getPublicKey();
         try {
             PrivateKey privateKey = Pem.key(key, publicKey.getAlgorithm());
             if (!belong(publicKey, privateKey)) {

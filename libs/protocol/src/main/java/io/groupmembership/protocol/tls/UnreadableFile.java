@@ -11,10 +11,11 @@ public final class UnreadableFile {
 
     /** A phrase that follows the file's name. */
     public static String reason(IOException e) {
-        return switch (e) {
-            case NoSuchFileException _ -> "does not exist";
-            case AccessDeniedException _ -> "permission denied";
-            default -> Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
-        };
+        if (e instanceof NoSuchFileException) {
+            return "does not exist";
+        }
+        return e instanceof AccessDeniedException
+                ? "permission denied"
+                : Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
     }
 }

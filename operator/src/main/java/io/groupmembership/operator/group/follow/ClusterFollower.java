@@ -1,17 +1,22 @@
 package io.groupmembership.operator.group.follow;
 
-import io.groupmembership.operator.connection.SilenceLimit;
+import io.groupmembership.client.http.Failure;
+import io.groupmembership.client.http.HttpClientTransport;
+import io.groupmembership.client.http.NodeStream;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
+import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.protocol.Limits;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +24,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the groups of one cluster through the event stream of one of its nodes, and switches to another node if that
@@ -31,8 +35,6 @@ public final class ClusterFollower implements AutoCloseable {
     private static final int MAX_GROUPS = 2 * Limits.GROUPS;
 
     private static final int MAX_MEMBERS = 2 * Limits.MAX_MEMBERS;
-    /** A stream that ends sooner counts as a failure. */
-    private static final Duration SHORTEST_STREAM = Duration.ofSeconds(1);
 
     private static final Logger LOG = Logger.getLogger(ClusterFollower.class);
 
@@ -49,18 +51,15 @@ public final class ClusterFollower implements AutoCloseable {
     }
 
     private final String cluster;
-    private final Supplier<List<URI>> nodes;
-    private final HttpClient http;
+    private final HttpClientTransport transport;
+    private final NodeStream stream;
     private final Listener listener;
     private final ReentrantLock lock = new ReentrantLock();
     private final MirroredGroups groups = new MirroredGroups(MAX_GROUPS, MAX_MEMBERS);
     private final AtomicLong reconnects = new AtomicLong();
     private final Thread thread;
-    private volatile @Nullable WatchStream stream;
     private volatile boolean connected;
-    private volatile boolean closed;
-    private int turn;
-    private int failures;
+    private Optional<Thread> guard = Optional.empty();
     private int contradictions;
 
     /**
@@ -69,8 +68,8 @@ public final class ClusterFollower implements AutoCloseable {
      */
     public ClusterFollower(String cluster, Supplier<List<URI>> nodes, HttpClient http, Listener listener) {
         this.cluster = cluster;
-        this.nodes = nodes;
-        this.http = http;
+        this.transport = AnyNode.transport(http);
+        this.stream = new NodeStream(this::open, nodes, Request.get("/v1/watch"));
         this.listener = listener;
         this.thread = Thread.ofVirtual().name("gm-follow-" + cluster).unstarted(this::run);
     }
@@ -100,68 +99,80 @@ public final class ClusterFollower implements AutoCloseable {
     }
 
     private void run() {
-        while (!closed) {
-            try {
-                nextNode().ifPresentOrElse(this::follow, () -> failures++);
-                TimeUnit.NANOSECONDS.sleep(ReconnectDelay.of(
-                                failures,
-                                contradictions,
-                                ThreadLocalRandom.current().nextDouble())
-                        .toNanos());
-            } catch (InterruptedException e) {
-                // closed, so the loop ends
-            } catch (RuntimeException e) {
-                failures++;
-                LOG.warnf(e, "can't follow the groups of %s", cluster);
-            }
+        try {
+            stream.follow(new Reader());
+        } catch (InterruptedException e) {
+            // closed
+        } finally {
+            disconnected();
         }
     }
 
-    private Optional<URI> nextNode() {
-        List<URI> known = nodes.get();
-        return known.isEmpty() ? Optional.empty() : Optional.of(known.get(Math.floorMod(turn++, known.size())));
+    private Transport.Opened open(URI node, Request request, Duration silenceLimit)
+            throws IOException, InterruptedException {
+        CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+        guard = Optional.of(Thread.ofVirtual().name("gm-guard-" + cluster).start(() -> guard(node, abandoned)));
+        return transport.open(node, request, silenceLimit, abandoned);
     }
 
-    private void follow(URI node) {
-        long begun = System.nanoTime();
-        try (WatchStream opened = new WatchStream(http, node, MAX_MEMBERS)) {
-            stream = opened;
-            Thread guard = Thread.ofVirtual().name("gm-guard-" + cluster).start(() -> guard(opened, node));
-            try {
-                opened.open(read(MirroredGroups::position));
-                readEvents(opened);
-            } finally {
-                guard.interrupt();
+    private final class Reader implements NodeStream.Reader {
+        @Override
+        public Optional<String> position() {
+            return ClusterFollower.this.position().stream()
+                    .mapToObj(Long::toString)
+                    .findFirst();
+        }
+
+        @Override
+        public void read(InputStream body) throws IOException {
+            readEvents(new EventReader(body, MAX_MEMBERS));
+        }
+
+        @Override
+        public void ended(Failure why, boolean wasRead) {
+            if (why.cause() instanceof RuntimeException e) {
+                LOG.warnf(e, "can't follow the groups of %s", cluster);
             }
-        } catch (IOException e) {
-            failures++;
-            LOG.debugf("the watch of %s at %s ended: %s", cluster, node, e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            stream = null;
+            LOG.logf(
+                    connected ? Logger.Level.INFO : Logger.Level.DEBUG,
+                    "the stream of %s ended: %s",
+                    cluster,
+                    why.message());
+            disconnected();
+        }
+
+        @Override
+        public Duration pause(int failures, int nodes) {
+            return ReconnectDelay.of(
+                    failures, contradictions, ThreadLocalRandom.current().nextDouble());
+        }
+    }
+
+    private void disconnected() {
+        guard.ifPresent(Thread::interrupt);
+        try {
             read(model -> {
                 model.disconnected();
                 return true;
             });
-            if (connected && System.nanoTime() - begun < SHORTEST_STREAM.toNanos()) {
-                failures++;
-            }
             if (connected) {
-                LOG.infof("the stream of %s at %s ended", cluster, node);
                 connected = false;
                 reconnects.incrementAndGet();
                 listener.connection(false);
             }
+        } catch (RuntimeException e) {
+            LOG.warnf(e, "can't report the end of the stream of %s", cluster);
         }
     }
 
-    private void readEvents(WatchStream opened) throws IOException {
+    private void readEvents(EventReader events) throws IOException {
         boolean resumed = read(model -> model.position().isPresent());
         if (resumed) {
             served();
         }
-        for (Optional<WatchEvent> event = opened.next(); event.isPresent() && !closed; event = opened.next()) {
+        for (Optional<WatchEvent> event = events.next();
+                event.isPresent() && !stream.isStopped();
+                event = events.next()) {
             WatchEvent next = event.get();
             switch (read(model -> model.apply(next))) {
                 case MirroredGroups.Effect.Changed(Collection<GroupKey> changed) -> {
@@ -186,7 +197,6 @@ public final class ClusterFollower implements AutoCloseable {
 
     /** Everything is known, and further changes come through the stream. */
     private void served() {
-        failures = 0;
         contradictions = 0;
         if (!connected) {
             connected = true;
@@ -195,24 +205,18 @@ public final class ClusterFollower implements AutoCloseable {
         }
     }
 
-    private void guard(WatchStream opened, URI node) {
-        int unanswered = 0;
+    private void guard(URI node, CompletableFuture<Boolean> abandoned) {
         try {
-            while (!closed) {
+            for (int unanswered = 0; StreamHealth.isGood(unanswered); ) {
                 TimeUnit.NANOSECONDS.sleep(StreamHealth.ASK_EVERY.toNanos());
-                unanswered = NodeQuestion.isAnswered(http, node) ? 0 : unanswered + 1;
-                StreamHealth.Verdict verdict = StreamHealth.of(opened.silentFor(), unanswered);
-                if (verdict != StreamHealth.Verdict.GOOD) {
-                    LOG.logf(
-                            connected ? Logger.Level.INFO : Logger.Level.DEBUG,
-                            "leaving %s of %s: %s",
-                            node,
-                            cluster,
-                            verdict);
-                    opened.close();
-                    return;
-                }
+                unanswered = StreamHealth.answers(transport, node) ? 0 : unanswered + 1;
             }
+            LOG.logf(
+                    connected ? Logger.Level.INFO : Logger.Level.DEBUG,
+                    "leaving %s of %s: it does not answer",
+                    node,
+                    cluster);
+            abandoned.complete(true);
         } catch (InterruptedException e) {
             // the stream has ended
         }
@@ -225,30 +229,7 @@ public final class ClusterFollower implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        WatchStream open = stream;
-        if (open != null) {
-            open.close();
-        }
+        stream.stop();
         thread.interrupt();
-    }
-
-    /** Sends a node a small request that it answers only if it has a majority. */
-    static final class NodeQuestion {
-        private NodeQuestion() {}
-
-        /** Whether it answered in time. */
-        static boolean isAnswered(HttpClient http, URI node) throws InterruptedException {
-            HttpRequest get = HttpRequest.newBuilder(node.resolve("/v1/nodes"))
-                    .timeout(StreamHealth.ANSWER_WITHIN)
-                    .build();
-            try {
-                HttpResponse<Void> answer = http.send(
-                        get, SilenceLimit.of(HttpResponse.BodyHandlers.discarding(), StreamHealth.ANSWER_WITHIN));
-                return answer.statusCode() == 200;
-            } catch (IOException e) {
-                return false;
-            }
-        }
     }
 }

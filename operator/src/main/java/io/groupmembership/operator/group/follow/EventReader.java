@@ -17,12 +17,9 @@ final class EventReader {
     private final EventStream events;
     private final ViewReader views;
 
-    /**
-     * @param alive is called whenever data arrives, even if it is only a comment
-     * @param mostMembers the limit for one view
-     */
-    EventReader(InputStream in, Runnable alive, int mostMembers) {
-        this.events = new EventStream(in, alive);
+    /** @param mostMembers the limit for one view */
+    EventReader(InputStream in, int mostMembers) {
+        this.events = new EventStream(in);
         this.views = new ViewReader(mostMembers);
     }
 

@@ -1,5 +1,9 @@
 package io.groupmembership.operator.group.follow;
 
+import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
+import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 
 /**
@@ -9,29 +13,24 @@ import java.time.Duration;
  * hangs, or is cut off from the others is replaced within 8 s.
  */
 final class StreamHealth {
-    /** The time for three of the nodes' comments. */
-    static final Duration LONGEST_SILENCE = Duration.ofSeconds(45);
-
     static final Duration ASK_EVERY = Duration.ofSeconds(2);
-    static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
-    static final int MAX_FAILURES = 2;
 
-    enum Verdict {
-        GOOD,
-        SILENT,
-        UNANSWERED
-    }
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    private static final int MAX_FAILURES = 2;
 
     private StreamHealth() {}
 
-    /**
-     * @param silentFor how long no byte has arrived
-     * @param failures how many requests in a row failed
-     */
-    static Verdict of(Duration silentFor, int failures) {
-        if (failures >= MAX_FAILURES) {
-            return Verdict.UNANSWERED;
+    /** @param failures how many requests in a row failed */
+    static boolean isGood(int failures) {
+        return failures < MAX_FAILURES;
+    }
+
+    /** Sends the request; returns whether the node answered in time. */
+    static boolean answers(Transport transport, URI node) throws InterruptedException {
+        try {
+            return transport.send(node, Request.get("/v1/nodes"), ANSWER_WITHIN).status() == 200;
+        } catch (IOException e) {
+            return false;
         }
-        return silentFor.compareTo(LONGEST_SILENCE) > 0 ? Verdict.SILENT : Verdict.GOOD;
     }
 }

@@ -15,10 +15,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class EventReaderTest {
-    private int heard;
 
     private EventReader reader(InputStream in) {
-        return new EventReader(in, () -> heard++, 100);
+        return new EventReader(in, 100);
     }
 
     private List<WatchEvent> read(String text) throws IOException {
@@ -86,7 +85,6 @@ final class EventReaderTest {
         };
 
         assertThat(readAll(reader(oneByOne))).hasSize(3);
-        assertThat(heard).isEqualTo(bytes.length);
     }
 
     @Test
@@ -95,9 +93,8 @@ final class EventReaderTest {
     }
 
     @Test
-    void aCommentAloneShowsThatTheStreamLives() throws IOException {
+    void aCommentAloneIsNoEvent() throws IOException {
         assertThat(read(CapturedEvents.KEEPALIVE)).isEmpty();
-        assertThat(heard).isEqualTo(1);
     }
 
     @Test

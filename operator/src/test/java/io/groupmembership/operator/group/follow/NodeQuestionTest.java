@@ -3,6 +3,7 @@ package io.groupmembership.operator.group.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.operator.HalfAnswerServer;
+import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.operator.node.NodeHttp;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class NodeQuestionTest {
     void halfAnAnswerCountsAsUnanswered() throws Exception {
         try (HalfAnswerServer node = new HalfAnswerServer("{\"nodes\":[]}");
                 NodeHttp http = NodeHttp.plain()) {
-            assertThat(ClusterFollower.NodeQuestion.isAnswered(http.client(), node.url()))
+            assertThat(StreamHealth.answers(AnyNode.transport(http.client()), node.url()))
                     .isFalse();
         }
     }

@@ -7,10 +7,9 @@ import org.junit.jupiter.api.Test;
 
 final class StreamHealthTest {
     @Test
-    void aNodeIsLeftWhenItIsSilentOrAnswersNoQuestion() {
-        assertThat(StreamHealth.of(Duration.ofSeconds(44), 1)).isEqualTo(StreamHealth.Verdict.GOOD);
-        assertThat(StreamHealth.of(Duration.ofSeconds(46), 0)).isEqualTo(StreamHealth.Verdict.SILENT);
-        assertThat(StreamHealth.of(Duration.ZERO, 2)).isEqualTo(StreamHealth.Verdict.UNANSWERED);
+    void aNodeIsLeftWhenItAnswersNoQuestion() {
+        assertThat(StreamHealth.isGood(1)).isTrue();
+        assertThat(StreamHealth.isGood(2)).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.groupmembership.e2e.processes;
 
+import io.groupmembership.client.RefusedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -129,7 +130,8 @@ class KeyLibraryIT {
                     .withTimeout(Duration.ofMillis(500));
 
             assertThatThrownBy(() -> keys.put("a", ONE))
-                    .isExactlyInstanceOf(IOException.class)
+                    .isInstanceOf(IOException.class)
+.isNotInstanceOf(RefusedException.class)
                     .hasMessageContaining("the write may still take effect");
         }
     }

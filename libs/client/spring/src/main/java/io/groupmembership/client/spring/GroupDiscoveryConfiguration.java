@@ -1,25 +1,36 @@
 package io.groupmembership.client.spring;
 
-import java.net.URI;
-import java.util.List;
+import io.groupmembership.client.MembershipClient;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
+import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.PropertySource;
 
-/** Creates a {@link GroupDiscoveryClient} if {@code groupmembership.servers} is set. */
-@AutoConfiguration
+/** Creates the discovery clients. By default, it also turns off the load balancer's cache. */
+@AutoConfiguration(
+        after = GroupMembershipConfiguration.class,
+        beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration")
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnProperty("groupmembership.servers")
-@EnableConfigurationProperties(GroupDiscoveryProperties.class)
+@Conditional(OnClusterKnown.class)
+@Import(GroupMembershipConfiguration.class)
+@PropertySource("classpath:io/groupmembership/client/spring/defaults.properties")
 public class GroupDiscoveryConfiguration {
     @Bean
-    GroupDiscoveryClient groupDiscoveryClient(GroupDiscoveryProperties properties) {
-        List<URI> servers = properties.servers();
-        return new GroupDiscoveryClient(
-                servers == null ? List.of() : servers,
-                properties.namespace() == null ? "default" : properties.namespace(),
-                properties.secure());
+    GroupDiscoveryClient groupDiscoveryClient(MembershipClient client, GroupDiscoveryProperties properties) {
+        return new GroupDiscoveryClient(client, properties.secure());
+    }
+
+    /** If WebFlux is on the class path, the load balancer asks only reactive clients, even in a blocking application. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnReactiveDiscoveryEnabled
+    static class Reactive {
+        @Bean
+        ReactiveGroupDiscoveryClient reactiveGroupDiscoveryClient(GroupDiscoveryClient blocking) {
+            return new ReactiveGroupDiscoveryClient(blocking);
+        }
     }
 }

@@ -1,4 +1,4 @@
-/** Service discovery for Spring Cloud: each group is a service, and its members are the instances. */
+/** Spring Boot: each group is a service of Spring Cloud, and the lead comes as events. */
 @NullMarked
 package io.groupmembership.client.spring;
 

@@ -5,22 +5,29 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.View;
 import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.infrastructure.Infrastructure;
 import io.smallrye.stork.api.Metadata;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.ServiceInstance;
 import io.smallrye.stork.impl.DefaultServiceInstance;
+import io.smallrye.stork.utils.ServiceInstanceIds;
+import java.lang.ref.Cleaner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the members of a group that are ready and not drained. Each incarnation of a member keeps the same instance object. */
+/**
+ * Finds the members of a group that are ready and not drained. A member keeps its instance and id until its metadata
+ * changes: the gRPC client of Quarkus notices a change only by a new id.
+ */
 final class GroupServiceDiscovery implements ServiceDiscovery {
     private static final Duration FIRST_VIEW = Duration.ofSeconds(5);
-    private static final Executor WAITING = task -> Thread.ofVirtual().start(task);
+
+    /** Stork never closes a discovery, so the watch ends when Stork has dropped it. */
+    private static final Cleaner CLEANER = Cleaner.create();
 
     private final GroupWatch watch;
     private final boolean secure;
@@ -29,6 +36,7 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
     GroupServiceDiscovery(GroupWatch watch, boolean secure) {
         this.watch = watch;
         this.secure = secure;
+        CLEANER.register(this, watch::close);
     }
 
     @Override
@@ -36,7 +44,8 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
         return watch.view()
                 .map(view -> Uni.createFrom().item(() -> instances(view)))
                 .orElseGet(() -> Uni.createFrom()
-                        .completionStage(() -> CompletableFuture.supplyAsync(() -> instances(first()), WAITING)));
+                        .item(() -> instances(first()))
+                        .runSubscriptionOn(Infrastructure.getDefaultWorkerPool()));
     }
 
     private View first() {
@@ -55,13 +64,16 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
         instances = view.members().stream()
                 .filter(Member::serves)
                 .collect(Collectors.toMap(
-                        Member::incarnation, member -> before.getOrDefault(member.incarnation(), instance(member))));
+                        Member::incarnation, member -> kept(before.get(member.incarnation()), member)));
         return List.copyOf(instances.values());
     }
 
-    private ServiceInstance instance(Member member) {
+    private ServiceInstance kept(@Nullable ServiceInstance before, Member member) {
+        if (before != null && before.getLabels().equals(member.metadata())) {
+            return before;
+        }
         HostPort address = HostPort.parse(member.address());
         return new DefaultServiceInstance(
-                member.incarnation(), address.host(), address.port(), secure, member.metadata(), Metadata.empty());
+                ServiceInstanceIds.next(), address.host(), address.port(), secure, member.metadata(), Metadata.empty());
     }
 }

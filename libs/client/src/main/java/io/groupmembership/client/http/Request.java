@@ -1,4 +1,4 @@
-package io.groupmembership.cli.http;
+package io.groupmembership.client.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * A request that can be sent to any server.
  *
  * @param path starts with a slash, includes the query, percent-encoded
- * @param body null if there is none
+ * @param body null if there is none; JSON unless a header says otherwise
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Request(String method, String path, Map<String, String> headers, byte @Nullable [] body) {
-    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final String UNRESERVED = "-._~:=/";
 
     public static Request get(String path) {
@@ -29,8 +29,15 @@ public record Request(String method, String path, Map<String, String> headers, b
     }
 
     /** The idempotency key; empty if the request changes nothing, or can safely be repeated. */
-    Optional<String> idempotencyKey() {
+    public Optional<String> idempotencyKey() {
         return Optional.ofNullable(headers.get(IDEMPOTENCY_KEY));
+    }
+
+    /** The headers to send: a body needs its type. */
+    public Map<String, String> allHeaders() {
+        return body == null || headers.containsKey("Content-Type")
+                ? headers
+                : header("Content-Type", "application/json").headers;
     }
 
     /** The same with one more header. */

@@ -1,0 +1,43 @@
+package io.groupmembership.client.spring;
+
+import io.groupmembership.client.MembershipClient;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+
+/** Creates the client, {@link Leadership} and the health indicator: in a pod, or if nodes or an agent are set. */
+@AutoConfiguration
+@Conditional(OnClusterKnown.class)
+@EnableConfigurationProperties(GroupDiscoveryProperties.class)
+public class GroupMembershipConfiguration {
+    @Bean
+    @ConditionalOnMissingBean
+    MembershipClient groupMembershipClient(GroupDiscoveryProperties properties) {
+        return properties.client();
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "groupmembership.leadership.enabled", matchIfMissing = true)
+    Leadership groupMembershipLeadership(MembershipClient client, ApplicationEventPublisher events) {
+        return new Leadership(client, events);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    static class Health {
+        @Bean
+        @ConditionalOnEnabledHealthIndicator("groupmembership")
+        MembershipHealth groupMembershipHealthIndicator(
+                MembershipClient client, ObjectProvider<GroupDiscoveryClient> discovery) {
+            return new MembershipHealth(client, discovery);
+        }
+    }
+}

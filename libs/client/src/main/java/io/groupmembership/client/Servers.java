@@ -1,0 +1,76 @@
+package io.groupmembership.client;
+
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.HttpClientTransport;
+import io.groupmembership.client.http.NodeCalls;
+import io.groupmembership.client.http.NodeStream;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
+import io.groupmembership.protocol.Names;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Whom a client asks, and how: the nodes, or an agent. */
+record Servers(List<URI> urls, Transport transport) {
+    static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
+
+    private static final int MAX_ANSWER_BYTES = 1 << 30;
+
+    static Servers of(List<URI> urls, HttpClient http, Supplier<Optional<String>> token) {
+        if (urls.isEmpty()) {
+            throw new IllegalArgumentException("nodes must not be empty");
+        }
+        return new Servers(List.copyOf(urls), new HttpClientTransport(http, token, MAX_ANSWER_BYTES));
+    }
+
+    static Servers plain(List<URI> urls) {
+        return of(urls, HttpClientTransport.clientBuilder().build(), Optional::empty);
+    }
+
+    /** A proxy would reach its own machine instead of the agent. */
+    static Servers ofAgent(URI agent) {
+        HttpClient direct = HttpClientTransport.clientBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build();
+        return of(List.of(URI.create(agent.getScheme() + "://" + agent.getRawAuthority())), direct, Optional::empty);
+    }
+
+    NodeCalls calls(Duration limit) {
+        return new NodeCalls(transport, () -> urls, limit, NodeCalls.Retry.UNTIL_LIMIT);
+    }
+
+    NodeStream stream(String path) {
+        return new NodeStream(transport::open, () -> urls, Request.get(path));
+    }
+
+    static String namespacePath(String namespace) {
+        check("namespace", Names.namespaceProblem(namespace));
+        return "/v1/namespaces/" + namespace;
+    }
+
+    static String groupPath(String namespacePath, String group) {
+        check("group", Names.groupProblem(group));
+        return namespacePath + "/groups/" + group;
+    }
+
+    static void check(String name, Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw new IllegalArgumentException(name + " " + problem.get());
+        }
+    }
+
+    /** Throws unless the answer is a success. After an internal error, the outcome is unknown, so it is no refusal. */
+    static Answer accepted(Answer answer) throws IOException {
+        if (answer.status() < 300) {
+            return answer;
+        }
+        throw answer.status() < 500 || answer.status() == 507
+                ? new RefusedException(answer.code(), answer.described())
+                : new IOException(answer.described());
+    }
+}

@@ -1,0 +1,158 @@
+package io.groupmembership.client.http;
+
+import io.groupmembership.protocol.tls.HandshakeFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
+
+/** Sends requests with the JDK's {@link HttpClient}, which has the CAs to trust and the client certificate. */
+public final class HttpClientTransport implements Transport {
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    private static final int DEEPEST_CAUSE = 10;
+
+    private final HttpClient http;
+    private final Supplier<Optional<String>> token;
+    private final int maxBytes;
+
+    /**
+     * @param token asked for each request, and sent as a bearer token; may throw an {@link UncheckedIOException}
+     * @param maxBytes the largest body that {@link #send} accepts
+     */
+    public HttpClientTransport(HttpClient http, Supplier<Optional<String>> token, int maxBytes) {
+        this.http = http;
+        this.token = token;
+        this.maxBytes = maxBytes;
+    }
+
+    /** The settings that every client for nodes needs. */
+    public static HttpClient.Builder clientBuilder() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+    }
+
+    @Override
+    public Answer send(URI server, Request request, Duration limit) throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + limit.toNanos();
+        TimedBody timed = new TimedBody(() -> endNanos - System.nanoTime());
+        Opened opened = exchange(server, request, limit, timed, new CompletableFuture<>());
+        try (InputStream body = opened.body()) {
+            byte[] bytes = body.readNBytes(maxBytes);
+            if (body.read() >= 0) {
+                throw new IOException("the answer has more than " + maxBytes + " bytes");
+            }
+            return new Answer(server, opened.status(), opened.headers(), bytes);
+        } catch (InterruptedIOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Opened open(URI server, Request request, Duration silenceLimit) throws IOException, InterruptedException {
+        return open(server, request, silenceLimit, new CompletableFuture<>());
+    }
+
+    /** @param abandoned ends the connection when it completes, whether or not the headers have arrived */
+    public Opened open(URI server, Request request, Duration silenceLimit, CompletionStage<?> abandoned)
+            throws IOException, InterruptedException {
+        return exchange(server, request, silenceLimit, new TimedBody(silenceLimit::toNanos), abandoned);
+    }
+
+    private Opened exchange(URI server, Request request, Duration limit, TimedBody body, CompletionStage<?> abandoned)
+            throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<InputStream>> asked = http.sendAsync(built(server, request), head -> body);
+        Runnable abandon = () -> {
+            asked.cancel(true);
+            body.close();
+        };
+        var unused = abandoned.thenRun(abandon);
+        try {
+            HttpResponse<InputStream> response = asked.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return new Opened(response.statusCode(), response.headers().map(), body);
+        } catch (ExecutionException e) {
+            throw explained(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
+        } catch (TimeoutException e) {
+            abandon.run();
+            throw new HttpTimeoutException("no answer within " + limit.toMillis() + " ms");
+        } catch (CancellationException e) {
+            throw new IOException("abandoned before it answered", e);
+        } catch (InterruptedException e) {
+            abandon.run();
+            throw e;
+        }
+    }
+
+    private HttpRequest built(URI server, Request request) throws NotSentException {
+        if (server.getHost() == null) {
+            throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
+        }
+        byte[] body = request.body();
+        // behind a proxy, the server's URL has a path
+        HttpRequest.Builder built = HttpRequest.newBuilder(
+                        URI.create(server.toString().replaceFirst("/+$", "") + request.path()))
+                // with HTTP/2, closing a silent stream would keep its dead connection, and the next one would use it
+                .version(HttpClient.Version.HTTP_1_1);
+        if (!request.method().equals("GET")) {
+            built.method(
+                    request.method(),
+                    body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofByteArray(body));
+        }
+        request.allHeaders().forEach(built::header);
+        try {
+            token.get().ifPresent(text -> built.header("Authorization", "Bearer " + text));
+        } catch (UncheckedIOException e) {
+            throw new NotSentException(new IOException(e.getMessage(), e));
+        }
+        return built.build();
+    }
+
+    /** The JDK's exceptions often have no message. */
+    private static IOException explained(IOException e) {
+        String words = HandshakeFailure.words(e, Optional.empty())
+                .map(text -> text.replace("CAs in --ca", "trusted CAs").replace(": use --certificate and --key", ""))
+                .orElseGet(() -> withoutTls(e));
+        IOException explained = new IOException(words, e);
+        return e instanceof ConnectException
+                        || e instanceof HttpConnectTimeoutException
+                        || e instanceof SSLHandshakeException
+                ? new NotSentException(explained)
+                : explained;
+    }
+
+    private static String withoutTls(IOException e) {
+        Throwable cause = e;
+        for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
+            if (cause instanceof UnresolvedAddressException) {
+                return "unknown host";
+            }
+            cause = cause.getCause();
+        }
+        if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
+            return "can't connect" + (e.getMessage() == null ? "" : " (" + e.getMessage() + ")");
+        }
+        String message = Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
+        return message.contains("received no bytes")
+                ? "closed the connection without an answer: has it stopped, or does it need https://?"
+                : message;
+    }
+}

@@ -1,0 +1,135 @@
+package io.groupmembership.client.http;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Follows a stream of events across nodes. If a connection ends or falls silent, the next node is asked to resume after
+ * the last event. One thread follows; any thread may stop it.
+ */
+public final class NodeStream {
+    /** The time for three of the comments with which nodes show that a stream is alive. */
+    public static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
+
+    /** A stream that ends sooner counts as a failure, so that a faulty node is not asked without a pause. */
+    private static final Duration SHORTEST_STREAM = Duration.ofSeconds(1);
+
+    private static final long SHORTEST_PAUSE_MILLIS = 250;
+    private static final int MAX_REFUSAL_BYTES = 64 * 1024;
+
+    /** Opens a connection, like {@link Transport#open}. */
+    @FunctionalInterface
+    public interface Opener {
+        Transport.Opened open(URI node, Request request, Duration silenceLimit)
+                throws IOException, InterruptedException;
+    }
+
+    /** Gets the events, and decides when to give up. */
+    public interface Reader {
+        /** The id of the event after which to resume; empty to start anew. */
+        Optional<String> position();
+
+        /** Reads the events of one connection, until it ends or the stream is stopped. */
+        void read(InputStream events) throws IOException;
+
+        /**
+         * Called after each connection, unless the stream is stopped. Only an exception of this method ends
+         * {@link #follow}: all others arrive here.
+         *
+         * @param wasRead whether the node has served the stream
+         */
+        void ended(Failure why, boolean wasRead);
+
+        /**
+         * How long to wait before the next connection. By default, only after all nodes have failed, and for a random
+         * time, so that many readers don't return at once.
+         *
+         * @param failures in a row; 0 after a stream that worked
+         * @param nodes how many there are, at least 1
+         */
+        default Duration pause(int failures, int nodes) {
+            return failures == 0 || failures % nodes != 0
+                    ? Duration.ZERO
+                    : Duration.ofMillis(
+                            ThreadLocalRandom.current().nextLong(SHORTEST_PAUSE_MILLIS, 2 * SHORTEST_PAUSE_MILLIS));
+        }
+    }
+
+    private final Opener opener;
+    private final Supplier<List<URI>> nodes;
+    private final Request request;
+    private volatile boolean stopped;
+
+    /** @param nodes base URLs, asked before each connection */
+    public NodeStream(Opener opener, Supplier<List<URI>> nodes, Request request) {
+        this.opener = opener;
+        this.nodes = nodes;
+        this.request = request.header("Accept", "text/event-stream");
+    }
+
+    /** Returns when the stream is stopped. */
+    public void follow(Reader reader) throws InterruptedException {
+        int failures = 0;
+        for (int turn = 0; !stopped; turn++) {
+            List<URI> known = nodes.get();
+            boolean worked = !known.isEmpty() && connect(known.get(Math.floorMod(turn, known.size())), reader);
+            failures = worked ? 0 : failures + 1;
+            if (!stopped) {
+                TimeUnit.NANOSECONDS.sleep(
+                        reader.pause(failures, Math.max(1, known.size())).toNanos());
+            }
+        }
+    }
+
+    /** Returns whether the stream worked. */
+    private boolean connect(URI node, Reader reader) throws InterruptedException {
+        boolean wasRead = false;
+        long openedNanos = 0;
+        Failure why;
+        try {
+            Request resumed = reader.position()
+                    .map(id -> request.header("Last-Event-ID", id))
+                    .orElse(request);
+            Transport.Opened opened = opener.open(node, resumed, SILENCE_LIMIT);
+            try (InputStream body = opened.body()) {
+                String type = new Answer(node, opened.status(), opened.headers(), new byte[0])
+                        .header("Content-Type")
+                        .orElse("text/event-stream");
+                if (opened.status() == 200 && type.startsWith("text/event-stream")) {
+                    wasRead = true;
+                    openedNanos = System.nanoTime();
+                    reader.read(body);
+                    why = new Failure.Broken(node, new EOFException("the stream has ended"));
+                } else {
+                    why = new Failure.Refused(
+                            new Answer(node, opened.status(), opened.headers(), body.readNBytes(MAX_REFUSAL_BYTES)));
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            why = Failure.of(node, e);
+        }
+        if (!stopped) {
+            reader.ended(why, wasRead);
+        }
+        return wasRead
+                && System.nanoTime() - openedNanos >= SHORTEST_STREAM.toNanos()
+                && reader.position().isPresent();
+    }
+
+    /** No further connection is opened. To end a read that is waiting, also interrupt the thread that follows. */
+    public void stop() {
+        stopped = true;
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+}
