@@ -8,6 +8,31 @@ rules:
     resources: [groups, groupmembershipclusters, members, nodes, policies, raft, removals]
     verbs: [get, list, watch]
 ---
+# For the service accounts of applications; bind these three with a RoleBinding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: groupmembership-discovery}
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [groups]
+    verbs: [get, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: groupmembership-key-reader}
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [keys]
+    verbs: [get, list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: groupmembership-key-writer}
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [keys]
+    verbs: [get, list, update, delete]
+---
 # The others extend the roles view, edit and admin of Kubernetes to the custom resources and to requests to the nodes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

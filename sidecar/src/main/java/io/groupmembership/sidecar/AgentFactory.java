@@ -156,7 +156,10 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         if (options.listen().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(serving("--listen", options.listen().get(), at -> new LocalApi(at, board, path(), nodes)));
+        return Optional.of(serving(
+                "--listen",
+                options.listen().get(),
+                at -> new LocalApi(at, board, path(), nodes, options.passesThrough())));
     }
 
     /** Empty if it is not requested, or if heartbeats use the same port, which then serves both. */

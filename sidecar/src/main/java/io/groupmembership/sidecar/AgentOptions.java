@@ -25,6 +25,7 @@ import java.util.Optional;
  *     (udp), or to the address (tcp, http)
  * @param heartbeatListen where the agent listens for heartbeats, if not at their address; its host may be a wildcard
  * @param listen where to serve the local API; empty to disable it
+ * @param passesThrough whether the local API passes requests for other groups and for keys on to the nodes
  * @param onFence always notify if there is no command or no lease
  * @param waitsWhenReplaced whether a replaced member joins again once the name is free
  * @param keep whether the nodes readmit a removed member without an agent when it answers
@@ -45,6 +46,7 @@ record AgentOptions(
         Optional<HostPort> heartbeatListen,
         Map<String, String> metadata,
         Optional<HostPort> listen,
+        boolean passesThrough,
         Optional<HostPort> probeListen,
         OnFence onFence,
         boolean waitsWhenReplaced,

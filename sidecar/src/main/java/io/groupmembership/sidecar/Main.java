@@ -65,6 +65,9 @@ public final class Main {
           --listen HOST:PORT            serve the local API here: /v1/self, /v1/view,  GM_LISTEN
                                         /v1/watch, and the paths of --probe-listen
           --no-listen                   don't serve it, even if GM_LISTEN is set
+          --pass-through                pass the local API's reads of other groups,    GM_PASS_THROUGH (true)
+                                        and requests for keys, on to the nodes with
+                                        this agent's rights. Only on loopback
           --probe-listen HOST:PORT      serve only /healthz, /readyz, /serving and     GM_PROBE_LISTEN
                                         /leader here, for balancers and monitors
           --on-fence notify|signal|stop what to do when the member's lease runs out.   GM_ON_FENCE

@@ -44,6 +44,7 @@ final class OptionsReader {
             Map.entry("--heartbeat-address", "GM_HEARTBEAT_ADDRESS"),
             Map.entry("--heartbeat-listen", "GM_HEARTBEAT_LISTEN"),
             Map.entry("--listen", "GM_LISTEN"),
+            Map.entry("--pass-through", "GM_PASS_THROUGH"),
             Map.entry("--probe-listen", "GM_PROBE_LISTEN"),
             Map.entry("--on-fence", "GM_ON_FENCE"),
             Map.entry("--when-replaced", "GM_WHEN_REPLACED"),
@@ -60,7 +61,8 @@ final class OptionsReader {
             Map.entry("--check-start", "GM_CHECK_START"),
             Map.entry("--metadata", ""));
 
-    private static final Set<String> WITHOUT_VALUE = Set.of("--no-listen", "--keep", "--while-leader", "--or-skip");
+    private static final Set<String> WITHOUT_VALUE =
+            Set.of("--no-listen", "--pass-through", "--keep", "--while-leader", "--or-skip");
 
     /** Environment variables that Kubernetes sets for a sidecar, and the metadata keys for them. */
     private static final Map<String, String> POD_METADATA =
@@ -216,6 +218,7 @@ final class OptionsReader {
                 heartbeatListen(mode.get()),
                 Collections.unmodifiableMap(metadata),
                 isSet("--no-listen") ? Optional.empty() : hostPort("--listen"),
+                passesThrough(),
                 hostPort("--probe-listen"),
                 onFence(mode.get()),
                 waitsWhenReplaced(),
@@ -259,6 +262,15 @@ final class OptionsReader {
             throw new UsageException(flag + ": must be true or false, not '" + printable(word) + "'");
         }
         return word.equalsIgnoreCase("true");
+    }
+
+    private boolean passesThrough() throws UsageException {
+        boolean wanted = isSet("--pass-through") && !isSet("--no-listen");
+        if (wanted && hostPort("--listen").filter(HostPort::isLoopback).isEmpty()) {
+            throw new UsageException(
+                    "--pass-through: requires --listen with a loopback address, because callers get this agent's rights");
+        }
+        return wanted;
     }
 
     private boolean keep(HeartbeatMode mode) throws UsageException {

@@ -87,6 +87,7 @@ class OptionsReaderTest {
                         java.util.Optional.empty(),
                         Map.of("zone", "eu-1", "empty", ""),
                         java.util.Optional.of(new HostPort("127.0.0.1", 7117)),
+                        false,
                         java.util.Optional.of(new HostPort("10.0.0.1", 7118)),
                         OnFence.NOTIFY,
                         true,
@@ -103,6 +104,17 @@ class OptionsReaderTest {
                 .contains(new HostPort("0.0.0.0", 7118));
         assertThat(read(Map.of("GM_HEARTBEAT_LISTEN", "[::]:7118"), "g").heartbeatListen())
                 .contains(new HostPort("::", 7118));
+    }
+
+    @Test
+    void passingThroughRequiresTheLocalApiOnLoopback() throws UsageException {
+        assertThat(read(Map.of("GM_PASS_THROUGH", "true"), "g", "--listen", "[::1]:7117")
+                        .passesThrough())
+                .isTrue();
+        assertThatThrownBy(() -> read(Map.of(), "g", "--pass-through"))
+                .hasMessageStartingWith("--pass-through: requires --listen");
+        assertThatThrownBy(() -> read(Map.of(), "g", "--pass-through", "--listen", "10.0.0.1:7117"))
+                .hasMessageContaining("loopback");
     }
 
     @Test

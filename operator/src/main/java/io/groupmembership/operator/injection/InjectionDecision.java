@@ -102,6 +102,7 @@ public sealed interface InjectionDecision {
                 options.readiness().orElse(template.readinessOrDefault()),
                 options.applicationPort(),
                 options.metadata(),
+                options.passesThrough(),
                 options.whileLeader(),
                 annotations,
                 Stream.of(notReadyWarning(key, cluster), startupWarning(options), stopTimeWarning)

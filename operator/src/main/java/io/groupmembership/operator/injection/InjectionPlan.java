@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param startupProbe whether the application starts only once the sidecar answers
  * @param applicationPort the application's port on the pod's address
  * @param metadata as {@code key=value,key=value}, or empty
+ * @param passesThrough whether the application may use the sidecar's identity for other groups and for keys
  * @param whileLeader empty if the command always runs
  * @param annotations to set on the pod, in order of their keys
  * @param warnings shown to the user who creates the pod
@@ -37,6 +38,7 @@ public record InjectionPlan(
         Readiness readiness,
         int applicationPort,
         String metadata,
+        boolean passesThrough,
         Optional<WhileLeader> whileLeader,
         Map<String, String> annotations,
         List<String> warnings) {

@@ -36,6 +36,7 @@ record MemberOptions(
         Optional<Readiness> readiness,
         int applicationPort,
         String metadata,
+        boolean passesThrough,
         Optional<WhileLeader> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
     private static final List<String> KNOWN = Stream.concat(
@@ -47,6 +48,7 @@ record MemberOptions(
                             MemberPod.LEAD_ANNOTATION,
                             MemberPod.METADATA_ANNOTATION,
                             MemberPod.ON_FENCE_ANNOTATION,
+                            MemberPod.PASS_THROUGH_ANNOTATION,
                             MemberPod.PORT_ANNOTATION,
                             MemberPod.READINESS_ANNOTATION,
                             MemberPod.RUN_ANNOTATION,
@@ -61,6 +63,7 @@ record MemberOptions(
         checkOnFence(annotations.get(MemberPod.ON_FENCE_ANNOTATION));
         checkWord(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
         checkWord(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
+        checkWord(annotations, MemberPod.PASS_THROUGH_ANNOTATION, List.of("true", "false"));
         checkWord(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeader.VALUE));
         return new MemberOptions(
                 cluster(pod),
@@ -68,6 +71,7 @@ record MemberOptions(
                 word(MemberPod.READINESS_ANNOTATION, annotations, Readiness.values()),
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION)),
                 MetadataAnnotation.checked(annotations.getOrDefault(MemberPod.METADATA_ANNOTATION, "")),
+                "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
                 WhileLeader.read(pod));
     }
 

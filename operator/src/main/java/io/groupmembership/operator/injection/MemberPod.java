@@ -33,6 +33,7 @@ public final class MemberPod {
     public static final String METADATA_ANNOTATION = ApiGroup.NAME + "/metadata";
     public static final String ON_FENCE_ANNOTATION = ApiGroup.NAME + "/on-fence";
     public static final String STOP_TIME_ANNOTATION = ApiGroup.NAME + "/stop-time";
+    public static final String PASS_THROUGH_ANNOTATION = ApiGroup.NAME + "/pass-through";
     public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
 
     /** Says when the command runs. The key of the same name in a member's metadata is unrelated. */

@@ -104,6 +104,9 @@ final class SidecarContainer {
         if (!plan.metadata().isEmpty()) {
             variables.add(literal("GM_METADATA", plan.metadata()));
         }
+        if (plan.passesThrough()) {
+            variables.add(value("GM_PASS_THROUGH", "true"));
+        }
         plan.whileLeader().ifPresent(run -> run.settings().forEach((name, text) -> variables.add(literal(name, text))));
         return variables;
     }

@@ -96,6 +96,14 @@ public final class HttpCall implements Closeable {
      * @param limit for everything up to the last byte of the body; see {@link #limitEachRead}
      */
     public void send(NodeRequest request, Duration connectLimit, Duration limit) throws IOException {
+        send(request, new byte[0], connectLimit, limit);
+    }
+
+    /**
+     * The same with a body of any kind, which the request's headers must describe. Writing a large one may block, and
+     * only {@link #close} ends that.
+     */
+    public void send(NodeRequest request, byte[] value, Duration connectLimit, Duration limit) throws IOException {
         long endNanos = System.nanoTime() + limit.toNanos();
         byte[] bytes = requestBytes(request);
         LimitedSocket connection = connect(connectLimit, endNanos);
@@ -103,6 +111,7 @@ public final class HttpCall implements Closeable {
         Socket secured = transport.secured(connection, node.place());
         // a request is smaller than the socket's send buffer, so writing it does not block
         secured.getOutputStream().write(bytes);
+        secured.getOutputStream().write(value);
         InputStream in = new BufferedInputStream(secured.getInputStream());
         try {
             do {

@@ -2,10 +2,14 @@ package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /** An HTTP/1.1 response, sent as a whole or in chunks. Each write is one packet if possible. */
 final class HttpAnswer {
@@ -13,19 +17,41 @@ final class HttpAnswer {
 
     private final OutputStream out;
     private final InputStream in;
+    private final Consumer<Duration> limit;
     private final StringBuilder headers = new StringBuilder();
     private boolean inChunks;
     private boolean withBody = true;
 
     /** For a response that is complete at once. */
     HttpAnswer(OutputStream out) {
-        this(out, InputStream.nullInputStream());
+        this(out, InputStream.nullInputStream(), _ -> {});
     }
 
-    /** @param in the rest of the request's connection */
-    HttpAnswer(OutputStream out, InputStream in) {
+    /**
+     * @param in the rest of the request's connection
+     * @param limit sets the time after which the connection is cut off
+     */
+    HttpAnswer(OutputStream out, InputStream in, Consumer<Duration> limit) {
+        this.limit = limit;
         this.out = out;
         this.in = in;
+    }
+
+    /** Replaces the time limit for the rest of this exchange. */
+    void endWithin(Duration time) {
+        limit.accept(time);
+    }
+
+    /** Reads the body of the request. */
+    byte[] receive(int length, boolean isAskedToContinue) throws IOException {
+        if (isAskedToContinue) {
+            out.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        }
+        byte[] body = new byte[length];
+        if (in.readNBytes(body, 0, length) < length) {
+            throw new EOFException("the request ended within its body");
+        }
+        return body;
     }
 
     /** Runs an action, on another thread, as soon as the connection is closed. A write would notice that much later. */
@@ -64,6 +90,24 @@ final class HttpAnswer {
             json.writeNumberField("status", status);
             json.writeStringField("detail", detail);
         }));
+    }
+
+    /** Forwards status and body as they arrive. If the node's body ends early, so does this one. */
+    void pass(HttpCall call, String otherwiseType) throws IOException {
+        String type = call.header("Content-Type").orElse(otherwiseType);
+        if (call.status() == 204 || call.status() == 304) {
+            out.write(head(call.status(), type));
+            return;
+        }
+        begin(call.status(), type);
+        byte[] buffer = new byte[8 * 1024];
+        for (int count = call.body().read(buffer);
+                count >= 0;
+                count = call.body().read(buffer)) {
+            if (count > 0) {
+                chunk(buffer, count);
+            }
+        }
     }
 
     /** Starts a chunked response. */

@@ -1,8 +1,9 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.protocol.Limits;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A minimal HTTP/1.1 server: requests without a body, one per connection. The number of connections is limited. Each
+ * A minimal HTTP/1.1 server: one request per connection. The number of connections is limited. Each
  * has its own thread and a time limit, whatever its client does.
  *
  * <p>The JDK's own server would take 4 MB more memory per agent, and more CPU time than the rest of an idle agent.
@@ -32,9 +33,32 @@ final class HttpListener implements Closeable {
      *
      * @param path as received, without the query
      * @param query the part after the question mark; may be empty
-     * @param ofPage whether it comes from a web page
+     * @param head as received, up to the blank line
      */
-    record Request(String method, String path, String query, Optional<String> lastEventId, boolean ofPage) {}
+    record Request(String method, String path, String query, String head) {
+        /** The last value of a header; ignores the case of the name. */
+        Optional<String> header(String name) {
+            Optional<String> found = Optional.empty();
+            int at = head.indexOf("\r\n") + 2;
+            for (int end = head.indexOf("\r\n", at); end > at; end = head.indexOf("\r\n", at)) {
+                if (head.regionMatches(true, at, name + ":", 0, name.length() + 1)) {
+                    found = Optional.of(
+                            head.substring(at + name.length() + 1, end).strip());
+                }
+                at = end + 2;
+            }
+            return found;
+        }
+
+        Optional<String> lastEventId() {
+            return header("Last-Event-ID");
+        }
+
+        /** Whether it comes from a web page, if it is not a GET. */
+        boolean ofPage() {
+            return header("Origin").isPresent();
+        }
+    }
 
     static final int LONGEST_HEAD = 8 * 1024;
 
@@ -43,8 +67,6 @@ final class HttpListener implements Closeable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
     private static final Duration REST_LIMIT = Duration.ofSeconds(1);
     private static final Duration LOOK_AROUND = Duration.ofSeconds(10);
-    private static final String LAST_EVENT_ID = "last-event-id:";
-    private static final String ORIGIN = "origin:";
 
     private final ServerSocket listening;
     private final int mostConnections;
@@ -114,20 +136,23 @@ final class HttpListener implements Closeable {
     private void serve(Socket connection) {
         try {
             connection.setSoTimeout((int) HEAD_LIMIT.toMillis());
-            InputStream in = connection.getInputStream();
+            PushbackInputStream in = new PushbackInputStream(connection.getInputStream(), LONGEST_HEAD);
             Optional<Request> request = read(in);
             if (request.isPresent()) {
                 deadlinesNanos.replace(connection, System.nanoTime() + answerLimit.toNanos());
                 connection.setSoTimeout(0);
                 connection.setTcpNoDelay(true);
-                HttpAnswer answer = new HttpAnswer(connection.getOutputStream(), in);
+                HttpAnswer answer = new HttpAnswer(
+                        connection.getOutputStream(),
+                        in,
+                        limit -> deadlinesNanos.replace(connection, System.nanoTime() + limit.toNanos()));
                 handler.serve(request.get(), answer);
                 answer.end();
                 connection.shutdownOutput();
                 // unread data would reset the connection, and the answer would be lost
                 deadlinesNanos.replace(connection, System.nanoTime() + REST_LIMIT.toNanos());
                 connection.setSoTimeout((int) REST_LIMIT.toMillis());
-                in.skip(LONGEST_HEAD);
+                in.skip(2L * Limits.VALUE_BYTES);
             }
         } catch (IOException e) {
             // the client notices that the answer is incomplete
@@ -146,7 +171,7 @@ final class HttpListener implements Closeable {
     }
 
     /** Reads the head of a request; empty if it is invalid or too long. */
-    private static Optional<Request> read(InputStream in) throws IOException {
+    private static Optional<Request> read(PushbackInputStream in) throws IOException {
         byte[] head = new byte[LONGEST_HEAD];
         int length = 0;
         while (length < head.length) {
@@ -157,7 +182,9 @@ final class HttpListener implements Closeable {
             length += count;
             String text = new String(head, 0, length, StandardCharsets.ISO_8859_1);
             if (text.contains("\r\n\r\n")) {
-                return parse(text);
+                int end = text.indexOf("\r\n\r\n") + 4;
+                in.unread(head, end, length - end);
+                return parse(text.substring(0, end));
             }
         }
         return Optional.empty();
@@ -177,20 +204,7 @@ final class HttpListener implements Closeable {
                 head.substring(0, methodEnd),
                 query < 0 ? target : target.substring(0, query),
                 query < 0 ? "" : target.substring(query + 1),
-                header(head, lineEnd + 2, LAST_EVENT_ID),
-                header(head, lineEnd + 2, ORIGIN).isPresent()));
-    }
-
-    private static Optional<String> header(String head, int from, String name) {
-        Optional<String> found = Optional.empty();
-        int at = from;
-        for (int end = head.indexOf("\r\n", at); end > at; end = head.indexOf("\r\n", at)) {
-            if (head.regionMatches(true, at, name, 0, name.length())) {
-                found = Optional.of(head.substring(at + name.length(), end).strip());
-            }
-            at = end + 2;
-        }
-        return found;
+                head));
     }
 
     private static Thread daemon(Runnable work, String name) {

@@ -25,13 +25,13 @@ import java.util.regex.Pattern;
  * reading is disconnected after an hour like all others, and can resume with Last-Event-ID.
  */
 public final class LocalApi implements Closeable {
-    static final int MAX_CONNECTIONS = 64;
+    static final int MAX_CONNECTIONS = 64 + PassThrough.MAX_CALLS + PassThrough.MAX_STREAMS;
     static final int MAX_WATCHES = 16;
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    private static final Duration NODE_LIMIT = Duration.ofSeconds(10);
-    private static final Duration LONGEST_WATCH = Duration.ofHours(1);
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
+    static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    static final Duration NODE_LIMIT = Duration.ofSeconds(10);
+    static final Duration LONGEST_WATCH = Duration.ofHours(1);
+    static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
     private static final int LONGEST_EVENT_ID = 20;
 
     private static final Pattern DRAINED = Pattern.compile("drained=(true|false)");
@@ -39,12 +39,25 @@ public final class LocalApi implements Closeable {
     private final HttpListener listener;
     private final Semaphore watches = new Semaphore(MAX_WATCHES);
     private final SelfApi self;
+    private final PassThrough passThrough;
     private final StatusBoard board;
     private final GroupPath path;
     private final NodeList nodes;
 
-    /** Binds the port and starts to serve. Port 0 means any free port. */
+    /** Without pass-through. */
     public LocalApi(InetSocketAddress address, StatusBoard board, GroupPath path, NodeList nodes) throws IOException {
+        this(address, board, path, nodes, false);
+    }
+
+    /**
+     * Binds the port and starts to serve. Port 0 means any free port.
+     *
+     * @param passesThrough whether the application may use the agent's identity for other groups and for keys
+     */
+    public LocalApi(InetSocketAddress address, StatusBoard board, GroupPath path, NodeList nodes, boolean passesThrough)
+            throws IOException {
+        this.passThrough =
+                new PassThrough(path, nodes, passesThrough, address.getAddress().isLoopbackAddress());
         this.board = board;
         this.path = path;
         this.nodes = nodes;
@@ -59,6 +72,8 @@ public final class LocalApi implements Closeable {
     private void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
         if (ProbeApi.PATHS.contains(request.path())) {
             ProbeApi.serve(request, answer, board);
+        } else if (PassedPath.isMeant(request.path())) {
+            passThrough.serve(request, answer);
         } else if (!List.of("/v1/self", "/v1/view", "/v1/watch").contains(request.path())) {
             answer.refuse(404, "not-found", "this path does not exist");
         } else if (request.path().equals("/v1/self")
@@ -121,7 +136,7 @@ public final class LocalApi implements Closeable {
                     if (call.status() == 200) {
                         onSuccess.run();
                     }
-                    pass(answer, call, "application/json");
+                    answer.pass(call, "application/json");
                     return;
                 }
             }
@@ -172,7 +187,7 @@ public final class LocalApi implements Closeable {
     /** Forwards a node's stream, with the agent's own events in between. */
     private void relay(HttpAnswer answer, HttpCall call) throws IOException {
         if (call.status() != 200) {
-            pass(answer, call, "application/problem+json");
+            answer.pass(call, "application/problem+json");
             return;
         }
         answer.begin(200, "text/event-stream");
@@ -181,18 +196,6 @@ public final class LocalApi implements Closeable {
             byte[] buffer = new byte[8 * 1024];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 relay.pass(buffer, count);
-            }
-        }
-    }
-
-    /** Forwards status and body as they arrive. If the node's body ends early, so does this one. */
-    private static void pass(HttpAnswer answer, HttpCall call, String otherwiseType) throws IOException {
-        answer.begin(call.status(), call.header("Content-Type").orElse(otherwiseType));
-        InputStream in = call.body();
-        byte[] buffer = new byte[8 * 1024];
-        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-            if (count > 0) {
-                answer.chunk(buffer, count);
             }
         }
     }

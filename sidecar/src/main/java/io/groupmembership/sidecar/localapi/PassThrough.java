@@ -1,0 +1,258 @@
+package io.groupmembership.sidecar.localapi;
+
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.GroupPath;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Passes an application's requests on to the nodes, with the agent's identity. The nodes decide what that identity may
+ * do. Unless the user has allowed it, only reads of the agent's own group pass.
+ *
+ * <p>Heartbeats must not suffer, so the load is bounded: {@value #MAX_ACTIVE} requests at a time shake hands or hold a
+ * value in memory, and responses are never kept. The connections for the agent's own paths are separate from these.
+ */
+final class PassThrough {
+    static final int MAX_CALLS = 16;
+    static final int MAX_STREAMS = 32;
+
+    private static final int MAX_ACTIVE = 4;
+    private static final Duration QUEUE_LIMIT = Duration.ofSeconds(2);
+
+    /** Cuts off a client that sends or reads too slowly, and a node that does not read. */
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+
+    /** A browser sends one of the first three with each request of a page; a proxy adds one of the others. */
+    private static final List<String> FOREIGN_HEADERS =
+            List.of("Origin", "Referer", "Sec-Fetch-Site", "Forwarded", "X-Forwarded-For", "Via");
+
+    private static final List<String> REQUEST_HEADERS =
+            List.of("Accept", "If-Match", "If-None-Match", "Idempotency-Key", "Last-Event-ID", "X-Request-Id");
+    private static final List<String> RESPONSE_HEADERS = List.of("ETag", "Retry-After", "X-Request-Id");
+
+    private final GroupPath own;
+    private final NodeList nodes;
+    private final boolean isAllowed;
+    private final boolean isOnLoopback;
+    private final Semaphore calls = new Semaphore(MAX_CALLS);
+    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final Semaphore active = new Semaphore(MAX_ACTIVE, true);
+
+    PassThrough(GroupPath own, NodeList nodes, boolean isAllowed, boolean isOnLoopback) {
+        this.own = own;
+        this.nodes = nodes;
+        this.isAllowed = isAllowed;
+        this.isOnLoopback = isOnLoopback;
+    }
+
+    /** A response of the agent itself. */
+    private static final class Refusal extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+        private final String code;
+
+        Refusal(int status, String code, String detail) {
+            super(detail);
+            this.status = status;
+            this.code = code;
+        }
+    }
+
+    void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
+        answer.endWithin(CALL_LIMIT);
+        try {
+            checkCaller(request);
+            NodeRequest passed = passed(request);
+            boolean isStream = ("&" + request.query() + "&").contains("&watch=true&")
+                    && request.method().equals("GET");
+            Semaphore places = isStream ? streams : calls;
+            if (!places.tryAcquire()) {
+                throw isStream
+                        ? new Refusal(
+                                429,
+                                "too-many-watchers",
+                                "the agent passes on at most " + MAX_STREAMS + " streams at a time")
+                        : busy();
+            }
+            try {
+                exchange(request, passed, isStream, answer);
+            } finally {
+                places.release();
+            }
+        } catch (Refusal e) {
+            answer.refuse(e.status, e.code, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A page can make its own name resolve to loopback, but its requests then carry that name. */
+    private void checkCaller(HttpListener.Request request) throws Refusal {
+        if (!isOnLoopback) {
+            throw new Refusal(403, "forbidden", "the agent passes requests on only if --listen is a loopback address");
+        }
+        for (String name : FOREIGN_HEADERS) {
+            if (request.header(name).isPresent()) {
+                throw new Refusal(
+                        403,
+                        "forbidden",
+                        "the agent passes on no request of a web page or a proxy, and this one has the header " + name);
+            }
+        }
+        if (request.header("Host").filter(PassThrough::isLoopback).isEmpty()) {
+            throw new Refusal(403, "forbidden", "the header Host must be a loopback address, or localhost");
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return HostPort.parse(host.lastIndexOf(':') > host.lastIndexOf(']') ? host : host + ":80")
+                    .isLoopback();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private NodeRequest passed(HttpListener.Request request) throws Refusal {
+        String path;
+        try {
+            path = PassedPath.of(request.method(), request.path(), own.namespace())
+                    .orElseThrow(() -> new Refusal(
+                            403,
+                            "not-passed",
+                            "the agent passes on only reads of groups, and requests for keys: ask the nodes"));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(400, "invalid", String.valueOf(e.getMessage()));
+        }
+        if (!isAllowed && !path.equals(own.view())) {
+            throw new Refusal(
+                    403,
+                    "no-pass-through",
+                    "the agent serves only its own group: for other groups and for keys, give the pod the annotation"
+                            + " groupmembership.io/pass-through: \"true\", or use gm join --pass-through");
+        }
+        List<String> headers = new ArrayList<>();
+        for (String name : REQUEST_HEADERS) {
+            Optional<String> value = request.header(name);
+            if (value.isPresent()) {
+                headers.add(name + ": " + printable("the header " + name, value.get()));
+            }
+        }
+        String query = request.query().isEmpty() ? "" : "?" + printable("the query", request.query());
+        return new NodeRequest(request.method(), path + query, headers, null);
+    }
+
+    /** A line feed would begin another header, or another request. */
+    private static String printable(String field, String text) throws Refusal {
+        if (text.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw new Refusal(400, "invalid", field + " must be printable ASCII");
+        }
+        return text;
+    }
+
+    private void exchange(HttpListener.Request request, NodeRequest passed, boolean isStream, HttpAnswer answer)
+            throws IOException, Refusal {
+        try (HttpCall call = inTurn(request, passed, answer)) {
+            if (isStream) {
+                answer.endWithin(LocalApi.LONGEST_WATCH);
+                call.limitEachRead(LocalApi.SILENCE_LIMIT);
+            }
+            RESPONSE_HEADERS.forEach(name -> call.header(name).ifPresent(value -> answer.with(name, value)));
+            // a value may be a page, which must not run with this origin
+            answer.with("Gm-Namespace", own.namespace())
+                    .with("X-Content-Type-Options", "nosniff")
+                    .with("Cache-Control", "no-store")
+                    .pass(call, "application/octet-stream");
+        }
+    }
+
+    private HttpCall inTurn(HttpListener.Request request, NodeRequest passed, HttpAnswer answer)
+            throws IOException, Refusal {
+        boolean hasValue = request.method().equals("PUT");
+        int length = hasValue ? length(request) : 0;
+        try {
+            if (!active.tryAcquire(QUEUE_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw busy();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw busy();
+        }
+        try {
+            byte[] value =
+                    answer.receive(length, hasValue && request.header("Expect").isPresent());
+            return ask(
+                    hasValue
+                            ? passed.with("Content-Type", "application/octet-stream")
+                                    .with("Content-Length", Integer.toString(length))
+                            : passed,
+                    value,
+                    answer);
+        } finally {
+            active.release();
+        }
+    }
+
+    private static int length(HttpListener.Request request) throws Refusal {
+        String length = request.header("Content-Length").orElse("");
+        if (!length.matches("\\d{1,18}") || request.header("Transfer-Encoding").isPresent()) {
+            throw new Refusal(411, "invalid", "the header Content-Length is required");
+        }
+        if (Long.parseLong(length) > Limits.VALUE_BYTES) {
+            throw new Refusal(413, "too-large", "a value must have at most " + Limits.VALUE_BYTES + " bytes");
+        }
+        return Integer.parseInt(length);
+    }
+
+    private static Refusal busy() {
+        return new Refusal(429, "overloaded", "the agent is busy with other requests of its application");
+    }
+
+    /** Sends a write only once: the application must learn if its outcome is unknown, and can repeat it with its key. */
+    private HttpCall ask(NodeRequest request, byte[] value, HttpAnswer answer) throws IOException, Refusal {
+        List<ServerUrl> turn = nodes.inTurn();
+        List<HttpCall> attempts = turn.stream().map(nodes::call).toList();
+        // also ends a write that blocks, and a stream that nobody reads any more
+        answer.whenDisconnected(() -> attempts.forEach(PassThrough::close));
+        boolean isRead = request.method().equals("GET");
+        String reason = "";
+        for (HttpCall call : attempts) {
+            try {
+                call.send(request, value, LocalApi.CONNECT_LIMIT, LocalApi.NODE_LIMIT);
+                if (call.status() < 500) {
+                    return call;
+                }
+                nodes.failed(call.node());
+                if (!isRead || call.node().equals(turn.getLast())) {
+                    return call;
+                }
+            } catch (IOException e) {
+                nodes.failed(call.node());
+                reason = call.node() + ": " + ErrorLines.describe(e);
+            }
+            close(call);
+            if (!isRead && call.wasConnected()) {
+                throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
+            }
+        }
+        throw new Refusal(503, "unavailable", "the agent reaches no node: " + reason);
+    }
+
+    private static void close(HttpCall call) {
+        try {
+            call.close();
+        } catch (IOException e) {
+            // the call is over anyway
+        }
+    }
+}
