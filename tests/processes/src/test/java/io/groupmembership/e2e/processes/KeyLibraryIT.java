@@ -1,12 +1,12 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.client.RefusedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.client.KeyValues;
 import io.groupmembership.client.NotLeaderException;
+import io.groupmembership.client.RefusedException;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
@@ -131,7 +131,7 @@ class KeyLibraryIT {
 
             assertThatThrownBy(() -> keys.put("a", ONE))
                     .isInstanceOf(IOException.class)
-.isNotInstanceOf(RefusedException.class)
+                    .isNotInstanceOf(RefusedException.class)
                     .hasMessageContaining("the write may still take effect");
         }
     }

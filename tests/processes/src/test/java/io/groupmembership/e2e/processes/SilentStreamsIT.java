@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.FollowedStream;
-import io.groupmembership.client.http.Request;
 import io.groupmembership.client.GroupWatch;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
