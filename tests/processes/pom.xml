@@ -14,6 +14,13 @@
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client-stork</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client-spring</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-loadbalancer</artifactId><version>${spring-cloud.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-webflux</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-cache</artifactId><version>${spring-boot.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><scope>test</scope></dependency>
     <!-- for the order of the build alone: these run as processes, nothing of theirs is on the class path -->
     <dependency>
       <groupId>io.groupmembership</groupId><artifactId>groupmembership-node</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

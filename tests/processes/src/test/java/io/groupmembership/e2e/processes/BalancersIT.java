@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.ManualFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,11 +87,9 @@ class BalancersIT {
     }
 
     private static void save(String file) throws IOException {
-        String afterName = Files.readString(PAGE).split("`" + file + "`:\n```\n", -1)[1];
         Files.writeString(
                 directory.resolve(file),
-                afterName
-                        .substring(0, afterName.indexOf("```"))
+                ManualFile.read(PAGE, file)
                         .replace("retries 2", "retries 0")
                         .replace("proxy_next_upstream error timeout", "proxy_next_upstream off"));
     }

@@ -1,8 +1,10 @@
 package io.groupmembership.e2e.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.ManualFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guides to {@code --while-leader} print what they say, with each block typed into a terminal of its own. */
+/** The guides to leading print what they say, with each block typed into a terminal of its own. */
 @Tag("long")
 @ExtendWith(Started.class)
 class GuidesIT {
@@ -43,10 +45,59 @@ class GuidesIT {
     void aWorkerRunsInOnePlaceBehindHaproxy() throws Exception {
         assumeTrue(Tool.status("haproxy", "-v") == 0, "needs haproxy");
         Path page = DOCS.resolve("singleton-worker.md");
-        String afterName = Files.readString(page).split("`haproxy.cfg`:\n```\n", -1)[1];
-        Files.writeString(directory.resolve("haproxy.cfg"), afterName.substring(0, afterName.indexOf("```")));
+        ManualFile.save(page, "haproxy.cfg", directory);
 
         type(page, "Start it on each machine", "Fence its writes", "Check that it works", "Send requests to it");
+    }
+
+    @Test
+    void aPythonProgramKnowsWhetherItLeads() throws Exception {
+        Path page = DOCS.resolve("python.md");
+        assertThat(Files.readAllLines(ManualFile.save(page, "lease.py", directory)))
+                .hasSizeLessThan(50);
+        ManualFile.save(page, "worker.py", directory);
+
+        leadsAndStops(page, "snakes", "python3 worker.py");
+    }
+
+    @Test
+    void aGoProgramKnowsWhetherItLeads() throws Exception {
+        Path page = DOCS.resolve("go.md");
+        Path lease = ManualFile.save(page, "lease.go", directory);
+        Path worker = ManualFile.save(page, "worker.go", directory);
+        assertThat(Files.readAllLines(lease)).hasSizeLessThan(50);
+        assertThat(Tool.status(
+                        "go",
+                        "build",
+                        "-o",
+                        directory.resolve("worker").toString(),
+                        worker.toString(),
+                        lease.toString()))
+                .isZero();
+
+        leadsAndStops(page, "gophers", "./worker");
+    }
+
+    /** First as the guide says. Then the agent freezes, so that only the program's own clock can end its lead. */
+    private static void leadsAndStops(Path page, String group, String program) throws IOException {
+        List<List<ManualCommand>> blocks = ManualCommand.below(page, "Try it");
+        Terminal leader = behindADeadProxy();
+        leader.type(blocks.getFirst());
+        Terminal other = behindADeadProxy();
+        other.type(blocks.getLast());
+        leader.awaitLast("standing by");
+
+        other.type(new ManualCommand("./gm drain " + group + " a --undo", ""));
+        leader.awaitLast("leading with token");
+        other.type(new ManualCommand("kill -STOP $(pgrep -f '^[^ ]*java .*" + group + " .*" + program + "')", ""));
+        leader.awaitLast("standing by");
+    }
+
+    private static Terminal behindADeadProxy() throws IOException {
+        Terminal terminal = Terminal.open(machine.inside(), directory);
+        terminal.type(
+                new ManualCommand("unset no_proxy NO_PROXY; export {http_proxy,HTTP_PROXY}=http://127.0.0.1:9", ""));
+        return terminal;
     }
 
     @Test

@@ -89,6 +89,13 @@ final class Terminal implements Started.Part {
         }
     }
 
+    /** Waits until the last line of a command that goes on begins like this. */
+    void awaitLast(String beginning) {
+        await("the line " + beginning)
+                .atMost(LIMIT)
+                .until(() -> text().lines().toList().getLast().startsWith(beginning));
+    }
+
     private String text() throws IOException {
         return Files.readString(screen, StandardCharsets.UTF_8);
     }
