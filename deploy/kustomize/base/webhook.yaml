@@ -123,7 +123,7 @@ webhooks:
       matchExpressions:
         - key: kubernetes.io/metadata.name
           operator: NotIn
-          values: [kube-system, groupmembership-system]
+          values: [kube-system]
     rules:
       - operations: [CREATE]
         apiGroups: [""]

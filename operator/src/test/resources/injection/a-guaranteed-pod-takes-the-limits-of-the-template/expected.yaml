@@ -7,7 +7,7 @@ metadata:
   annotations:
     config.linkerd.io/skip-inbound-ports: "7118"
     config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: shop/main
+    groupmembership.io/cluster: main
     groupmembership.io/injected: registry.example/groupmembership/sidecar:7
     traffic.sidecar.istio.io/excludeInboundPorts: "7118"
     traffic.sidecar.istio.io/excludeOutboundPorts: "7700"

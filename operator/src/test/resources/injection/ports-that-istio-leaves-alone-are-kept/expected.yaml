@@ -9,7 +9,7 @@ metadata:
     traffic.sidecar.istio.io/excludeOutboundPorts: "3306,7700"
     config.linkerd.io/skip-inbound-ports: "7118"
     config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: shop/main
+    groupmembership.io/cluster: main
     groupmembership.io/injected: docker.io/groupmembership/sidecar:1
 spec:
   containers:

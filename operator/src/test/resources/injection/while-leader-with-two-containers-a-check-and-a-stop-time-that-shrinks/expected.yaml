@@ -17,7 +17,7 @@ metadata:
     groupmembership.io/check-start: 2m
     config.linkerd.io/skip-inbound-ports: "7118"
     config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: shop/main
+    groupmembership.io/cluster: main
     groupmembership.io/injected: docker.io/groupmembership/sidecar:1
     traffic.sidecar.istio.io/excludeInboundPorts: "7118"
     traffic.sidecar.istio.io/excludeOutboundPorts: "7700"

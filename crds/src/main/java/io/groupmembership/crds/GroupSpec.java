@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The wanted state of a group. It has no defaults here: absent values come from the group's cluster.
  *
- * @param clusterRef the cluster that the group belongs to; can't be changed once it is set
+ * @param clusterRef the cluster that the group belongs to; defaults to the cluster that its members join
  * @param maxMembers how many members the group may have; defaults to the limit of the nodes
  * @param service the name of a Service, without a selector, whose endpoints are the group's members
  * @param leaderService the name of another such Service, whose only endpoint is the group's leader

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param observedGeneration the generation of the spec that this status refers to
  * @param conditions by type, see the constants
+ * @param cluster NAMESPACE/NAME of the cluster that the group belongs to
  * @param view the view's number
  * @param members how many members the view has
  * @param leader the memberId of the group's leader; absent if it has none
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupStatus(
         @Nullable Long observedGeneration,
         List<Condition> conditions,
+        @Nullable String cluster,
         @Nullable Long view,
         @Nullable Integer members,
         @Nullable String leader,
@@ -37,10 +39,10 @@ public record GroupStatus(
     /** Condition: the status is up to date with the nodes. */
     public static final String SYNCED = "Synced";
 
-    /** Condition: the endpoints of the spec's Service are the members. */
+    /** Condition: the endpoints of the spec's Service are the members, and one of them can get traffic. */
     public static final String SERVICE_BOUND = "ServiceBound";
 
-    /** Condition: the only endpoint of the spec's Service for the leader is the leader. */
+    /** Condition: the only endpoint of the spec's Service for the leader is the leader, and it can get traffic. */
     public static final String LEADER_SERVICE_BOUND = "LeaderServiceBound";
 
     public static final int MAX_MEMBER_IDS = 100;
@@ -49,6 +51,7 @@ public record GroupStatus(
     public GroupStatus(
             @Nullable Long observedGeneration,
             @Nullable List<Condition> conditions,
+            @Nullable String cluster,
             @Nullable Long view,
             @Nullable Integer members,
             @Nullable String leader,
@@ -56,6 +59,7 @@ public record GroupStatus(
             @Nullable Instant changedAt) {
         this.observedGeneration = observedGeneration;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
+        this.cluster = cluster;
         this.view = view;
         this.members = members;
         this.leader = leader;
@@ -68,6 +72,7 @@ public record GroupStatus(
         Builder builder = new Builder();
         builder.observedGeneration = observedGeneration;
         builder.conditions = conditions;
+        builder.cluster = cluster;
         builder.view = view;
         builder.members = members;
         builder.leader = leader;
@@ -84,6 +89,7 @@ public record GroupStatus(
     public static final class Builder {
         private @Nullable Long observedGeneration;
         private List<Condition> conditions = List.of();
+        private @Nullable String cluster;
         private @Nullable Long view;
         private @Nullable Integer members;
         private @Nullable String leader;
@@ -99,6 +105,11 @@ public record GroupStatus(
 
         public Builder conditions(List<Condition> value) {
             conditions = value;
+            return this;
+        }
+
+        public Builder cluster(@Nullable String value) {
+            cluster = value;
             return this;
         }
 
@@ -128,7 +139,8 @@ public record GroupStatus(
         }
 
         public GroupStatus build() {
-            return new GroupStatus(observedGeneration, conditions, view, members, leader, memberIds, changedAt);
+            return new GroupStatus(
+                    observedGeneration, conditions, cluster, view, members, leader, memberIds, changedAt);
         }
     }
 }

@@ -42,7 +42,7 @@ spec:
           type: string
           description: The cluster that the group belongs to
           priority: 1
-          jsonPath: .spec.clusterRef.name
+          jsonPath: .status.cluster
         - name: Service
           type: string
           description: The Service whose endpoints are the members
@@ -76,14 +76,12 @@ spec:
               description: The wanted state. Absent fields have the values of the group's cluster.
               default: {}
               x-kubernetes-validations:
-                - rule: "!has(oldSelf.clusterRef) || (has(self.clusterRef) && self.clusterRef == oldSelf.clusterRef)"
-                  message: clusterRef can't be changed once it is set
                 - rule: "!has(self.service) || !has(self.leaderService) || self.service != self.leaderService"
                   message: service and leaderService must name different Services
               properties:
                 clusterRef:
                   type: object
-                  description: The GroupMembershipCluster that the group belongs to. It can't be changed once it is set.
+                  description: The GroupMembershipCluster that the group belongs to. Defaults to the one that its members join.
                   required: [name]
                   properties:
                     name:
@@ -182,6 +180,10 @@ spec:
                         format: int64
                         description: The generation of the spec that the condition refers to.
                         minimum: 0
+                cluster:
+                  type: string
+                  description: The cluster that the group belongs to, as NAMESPACE/NAME.
+                  maxLength: 127
                 view:
                   type: integer
                   format: int64

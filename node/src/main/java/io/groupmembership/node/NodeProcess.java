@@ -3,6 +3,8 @@ package io.groupmembership.node;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.node.access.EvictionCauses;
+import io.groupmembership.node.access.Pods;
 import io.groupmembership.node.detection.LeaderLoop;
 import io.groupmembership.node.detection.MonitorAssignments;
 import io.groupmembership.node.detection.PeerMessenger;
@@ -47,6 +49,7 @@ public class NodeProcess {
     private final NodeTls tls;
     private final NodeSettings settings;
     private final ProbeNetworks networks;
+    private final Pods pods;
     private final MissedHeartbeats missed;
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderDuty;
@@ -61,8 +64,10 @@ public class NodeProcess {
             NodeTls tls,
             NodeSettings settings,
             ProbeNetworks networks,
+            Pods pods,
             MissedHeartbeats missed) {
         this.networks = networks;
+        this.pods = pods;
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
@@ -101,6 +106,10 @@ public class NodeProcess {
         talking.setDetector(opened);
         leading.setProber(member -> opened.probe(member, LeaderLoop.RETURNS));
         raft.addListener(new MonitorAssignments(nodeId, raft, opened));
+        EvictionCauses causes =
+                new EvictionCauses(nodeId, pods, () -> raft.standing().leads());
+        raft.addListener(causes);
+        leading.setExplainer(causes::explained);
         raft.start();
         leading.start();
         LOG.info(

@@ -9,7 +9,9 @@ import io.groupmembership.operator.cluster.NodeConnections;
 import io.groupmembership.operator.cluster.PodRights;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.EvidenceReporter;
+import io.groupmembership.operator.evidence.LatePods;
 import io.groupmembership.operator.evidence.ReadinessReporter;
+import io.groupmembership.operator.evidence.UnlabelledPods;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.GroupObjects;
 import io.groupmembership.operator.group.OrphanSweep;
@@ -17,7 +19,7 @@ import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.injection.WaitingPodEvents;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
-import io.groupmembership.operator.pod.LateLabelEvents;
+import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.operator.pod.NonMemberEvents;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodInformer;
@@ -39,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -51,6 +54,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     private static final Duration DELETED_EVERY = Duration.ofSeconds(10);
     private static final Duration ORPHANS_EVERY = Duration.ofSeconds(30);
     private static final Duration BUNDLES_EVERY = Duration.ofSeconds(1);
+    private static final Duration LATE_PODS_EVERY = Duration.ofSeconds(1);
     private static final Duration WAITING_EVERY = Duration.ofSeconds(10);
 
     private final KubernetesClient kubernetes;
@@ -66,10 +70,14 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     private final Map<ClusterKey, GroupMembershipCluster> known = new ConcurrentHashMap<>();
 
     private final WaitingPodEvents waiting;
-    private final LateLabelEvents lateLabels;
+    private final LatePods latePods;
     private final NonMemberEvents nonMembers;
     private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("gm-sweep").daemon().factory());
+
+    /** Adding pods waits for nodes, which must not delay the other sweeps. */
+    private final ScheduledExecutorService adder = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("gm-late-pods").daemon().factory());
 
     GroupMirrors(
             KubernetesClient kubernetes,
@@ -86,7 +94,13 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         this.connections = connections;
         this.objects = new GroupObjects(kubernetes, watched, pods);
         this.waiting = new WaitingPodEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
-        this.lateLabels = new LateLabelEvents(events, InstantSource.system());
+        this.latePods = new LatePods(
+                kubernetes,
+                watched,
+                objects,
+                key -> Optional.ofNullable(clusters.get(key)).map(one -> new AnyNode(one.http, one.nodes::get)),
+                events,
+                InstantSource.system());
         this.nonMembers =
                 new NonMemberEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
     }
@@ -97,8 +111,10 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
             AtomicReference<List<URI>> nodes,
             GroupMirror mirror,
             EvidenceReporter evidence,
-            ReadinessReporter readiness) {
+            ReadinessReporter readiness,
+            UnlabelledPods unlabelled) {
         void close() {
+            unlabelled.close();
             readiness.close();
             evidence.close();
             mirror.close();
@@ -117,11 +133,14 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         every(BUNDLES_EVERY, connections::sweep);
         PodRights rights = new PodRights(kubernetes, pods);
         every(BUNDLES_EVERY, () -> rights.sweep(known::containsKey));
-        every(WAITING_EVERY, () -> lateLabels.sweep(pods.all()));
-        every(WAITING_EVERY, () -> {
-            Map<GroupOfCluster, Set<UUID>> members = new HashMap<>();
-            nonMembers.sweep(pods.all(), pod -> isMember(pod, members));
-        });
+        every(WAITING_EVERY, () -> nonMembers.sweep(pods.all(), membership()));
+        every(adder, LATE_PODS_EVERY, () -> latePods.sweep(pods.all(), membership()));
+    }
+
+    /** For one sweep. */
+    private Predicate<PodInfo> membership() {
+        Map<GroupOfCluster, Set<UUID>> members = new HashMap<>();
+        return pod -> isMember(pod, members);
     }
 
     private record GroupOfCluster(ClusterKey cluster, GroupKey group) {}
@@ -158,7 +177,11 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     private void every(Duration period, Runnable sweep) {
-        var _ = sweeper.scheduleWithFixedDelay(
+        every(sweeper, period, sweep);
+    }
+
+    private static void every(ScheduledExecutorService thread, Duration period, Runnable sweep) {
+        var _ = thread.scheduleWithFixedDelay(
                 () -> {
                     try {
                         sweep.run();
@@ -193,11 +216,13 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         GroupMirror mirror =
                 new GroupMirror(cluster, nodes::get, http, objects, kubernetes, events, meters, InstantSource.system());
         EvidenceReporter evidence = new EvidenceReporter(pods, mirror, nodes::get, http);
+        UnlabelledPods unlabelled = new UnlabelledPods(pods, mirror, new AnyNode(http, nodes::get));
+        unlabelled.start();
         mirror.start();
         evidence.start();
         ReadinessReporter readiness = new ReadinessReporter(pods, mirror, nodes::get, http);
         readiness.start();
-        return new Following(http, nodes, mirror, evidence, readiness);
+        return new Following(http, nodes, mirror, evidence, readiness, unlabelled);
     }
 
     private void forget(ClusterKey cluster) {
@@ -215,6 +240,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
 
     void stop() {
         sweeper.shutdownNow();
+        adder.shutdownNow();
         clusters.values().forEach(Following::close);
         clusters.clear();
         objects.close();

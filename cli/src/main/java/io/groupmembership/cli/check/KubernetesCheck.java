@@ -6,7 +6,9 @@ import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether Kubernetes can run the operator, or how the installed operator and its clusters are doing. */
@@ -220,44 +222,96 @@ final class KubernetesCheck {
         }
     }
 
-    /** Finds pods with the label that can't be members. */
+    /**
+     * A pod with the label.
+     *
+     * @param waitsFor why its first waiting container waits; empty if none does
+     * @param joins the group that its sidecar joins
+     */
+    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins) {
+        private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
+                + "|{.spec.initContainers[*].name}|{.status.containerStatuses[*].state.waiting.reason}"
+                + "|{.metadata.labels.groupmembership\\.io/group}"
+                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
+                + "{\"\\n\"}{end}";
+
+        static Pod parse(String line) {
+            String[] fields = line.split("[|]", -1);
+            return new Pod(
+                    fields[0],
+                    List.of(fields[1].split(" ", -1)).contains(SIDECAR),
+                    fields[2].replaceFirst(" .*", ""),
+                    fields[3],
+                    fields[4]);
+        }
+
+        String describe() {
+            return "kubectl describe pod -n " + name.replace('/', ' ');
+        }
+    }
+
+    /** Finds pods with the label that are not members, or can't lead. */
     private void pods() {
-        List<String> pods = kubectl(
-                        "get",
-                        "pods",
-                        "--all-namespaces",
-                        "-l",
-                        "groupmembership.io/group",
-                        "-o",
-                        "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name} {.spec.initContainers[*].name}"
-                                + " | {.status.containerStatuses[*].state.waiting.reason}{\"\\n\"}{end}")
+        List<Pod> pods = kubectl("get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
                 .lines()
                 .filter(line -> !line.isBlank())
+                .map(Pod::parse)
                 .toList();
-        List<String> waiting = pods.stream()
-                .filter(line -> !line.endsWith("| "))
-                .map(line -> line.replaceFirst(" .*[|] (\\S+).*", " ($1)"))
-                .toList();
+        List<Pod> waiting =
+                pods.stream().filter(pod -> !pod.waitsFor().isEmpty()).toList();
         if (!waiting.isEmpty()) {
-            String first = waiting.getFirst();
             findings.add(Finding.warning(
                     "not yet members: " + Count.of(waiting.size(), "pod") + " whose application is not running: "
-                            + named(waiting),
-                    "kubectl describe pod -n " + first.substring(0, first.indexOf('/')) + " "
-                            + first.substring(first.indexOf('/') + 1, first.indexOf(' '))));
+                            + named(waiting.stream()
+                                    .map(pod -> pod.name() + " (" + pod.waitsFor() + ")")
+                                    .toList()),
+                    waiting.getFirst().describe()));
         }
-        // these were created while the webhook was not running
-        List<String> without = pods.stream()
-                .filter(line -> !List.of(line.split(" ", -1)).contains(SIDECAR))
-                .map(line -> line.substring(0, line.indexOf(' ')))
-                .toList();
-        if (without.isEmpty()) {
+        pods.stream()
+                .filter(pod -> pod.hasSidecar() && !pod.joins().equals(pod.label()))
+                .limit(MAX_NAMED)
+                .map(pod -> Finding.failed(
+                        pod.name() + " is not a member: its label was changed from " + pod.joins() + " to "
+                                + pod.label(),
+                        "change the label back, or create the pod again"))
+                .forEach(findings::add);
+        withoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
+    }
+
+    /** The operator's last event about such a pod says whether it has joined, or why not. */
+    private void withoutSidecar(List<Pod> pods) {
+        if (pods.isEmpty()) {
             findings.add(Finding.ok("every pod with the label groupmembership.io/group has a sidecar"));
-        } else {
-            findings.add(Finding.failed(
-                    without.size() + " pods have the label but no sidecar, so they are not members: " + named(without),
-                    "they were created while the webhook was down: delete them, and their controllers create"
-                            + " new ones"));
+            return;
+        }
+        Map<String, String> refusals = new HashMap<>();
+        kubectl(
+                        "get",
+                        "events.v1.",
+                        "--all-namespaces",
+                        "--field-selector",
+                        "involvedObject.kind=Pod,reportingComponent=operator.groupmembership.io",
+                        "--sort-by=.eventTime",
+                        "-o",
+                        "jsonpath={range .items[*]}{.involvedObject.namespace}/{.involvedObject.name}|{.reason}|{.message}{\"\\n\"}{end}")
+                .lines()
+                .map(line -> line.split("[|]", 3))
+                .filter(event -> event.length == 3)
+                .forEach(event ->
+                        refusals.compute(event[0], (_, _) -> event[1].equals("NotInjected") ? event[2] : null));
+        pods.stream()
+                .filter(pod -> refusals.containsKey(pod.name()))
+                .limit(MAX_NAMED)
+                .map(pod -> Finding.failed(pod.name() + ": " + refusals.get(pod.name()), pod.describe()))
+                .forEach(findings::add);
+        List<String> others = pods.stream()
+                .map(Pod::name)
+                .filter(name -> !refusals.containsKey(name))
+                .toList();
+        if (!others.isEmpty()) {
+            findings.add(Finding.warning(
+                    "no sidecar, and so never the lead, for " + Count.of(others.size(), "pod") + ": " + named(others),
+                    "only a pod that is created with the label gets a sidecar: label the pod template"));
         }
     }
 

@@ -70,7 +70,7 @@ final class CheckKubernetesCommandTest {
         answer("webhook", deployment(2));
         answer("get-mutatingwebhookconfiguration", "groupmembership LS0t");
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
-        answer("get-pods", "shop/web-0 groupmembership | \nshop/web-1 istio-proxy groupmembership | \n");
+        answer("get-pods", "shop/web-0|groupmembership||web|web\nshop/web-1|istio-proxy groupmembership||web|web\n");
         answer("get-events", "shop/web: exceeded quota\n");
         answer("get-deployments,statefulsets", "shop/web payments\n");
 
@@ -89,7 +89,17 @@ final class CheckKubernetesCommandTest {
         answer("webhook", deployment(0));
         answer("get-mutatingwebhookconfiguration", "groupmembership ");
         answer("get-groupmembershipclusters", cluster("False", "exceeded quota"));
-        answer("get-pods", "shop/web-0 groupmembership | ImagePullBackOff\nshop/web-1  | \nshop/web-2 other | \n");
+        answer("get-pods", """
+                shop/web-0|groupmembership|ImagePullBackOff|web|web
+                shop/web-1|||web|
+                shop/web-2|other||web|
+                shop/web-3|groupmembership||other|web
+                """);
+        answer("get-events.v1.", """
+                shop/web-1|NotInjected|its port is closed
+                shop/web-2|NotInjected|it has no TCP port
+                shop/web-1|JoinedWithoutSidecar|it is a member
+                """);
         answer("get-events", "shop/web: admission webhook \"pods.groupmembership.io\" denied the request: no\n");
         answer("get-deployments,statefulsets", "shop/web payments\nshop/mine \n");
 
@@ -107,8 +117,9 @@ final class CheckKubernetesCommandTest {
                 .contains("warning  the label groupmembership.io/group has no effect on shop/mine\n")
                 .contains("warning  not yet members: 1 pod whose application is not running: shop/web-0"
                         + " (ImagePullBackOff)\n         -> kubectl describe pod -n shop web-0")
-                .contains("failed   2 pods have the label but no sidecar, so they are not members: shop/web-1,"
-                        + " shop/web-2");
+                .contains("failed   shop/web-2: it has no TCP port\n         -> kubectl describe pod -n shop web-2")
+                .contains("warning  no sidecar, and so never the lead, for 1 pod: shop/web-1")
+                .contains("failed   shop/web-3 is not a member: its label was changed from web to other");
     }
 
     @Test

@@ -16,7 +16,7 @@ public enum FormatLevel {
     TOKENS(3, 4),
     /** The state itself keeps members, with their changes, and a group can be deleted. */
     KEEPING(4, 5),
-    /** Writes can be conditional on a leader's token, and a member can stand by. */
+    /** Writes can be conditional on a leader's token, a member can stand by, and a pod needs no agent. */
     CONDITIONS(5, 6);
 
     /** The highest level that this release knows. */
@@ -36,7 +36,9 @@ public enum FormatLevel {
             case Command.Amend amend when has(amend, Command.Amendment.Lasting.class) -> KEEPING;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? TOKENS : AMENDMENTS;
             case Command.Join join
-            when join.joiners().stream().anyMatch(joiner -> joiner.spec().standsBy()) -> CONDITIONS;
+            when join.joiners().stream()
+                    .anyMatch(
+                            joiner -> joiner.spec().standsBy() || joiner.spec().isPodWithoutAgent()) -> CONDITIONS;
             case Command.Join join when join.joiners().stream().anyMatch(Command.Joiner::keep) -> KEEPING;
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;

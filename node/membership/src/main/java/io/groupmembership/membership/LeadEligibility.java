@@ -19,6 +19,9 @@ public record LeadEligibility(boolean drained, boolean unready, long order) {
     /** For a member that joins before its application is ready. */
     public static final LeadEligibility NOT_YET = new LeadEligibility(false, true, NEVER);
 
+    /** For a member that may get work, but must not lead. */
+    public static final LeadEligibility FOLLOWS = new LeadEligibility(false, false, NEVER);
+
     /** The leading member, given the members in join order. */
     public static Optional<Member> leads(Iterable<Member> members) {
         Member smallest = null;
@@ -36,7 +39,7 @@ public record LeadEligibility(boolean drained, boolean unready, long order) {
 
     /** Whether the member must not lead. A standby's application gets ready only after it has the lead. */
     public boolean holdsBack(MemberSpec member) {
-        return drained || (unready && !member.standsBy());
+        return drained || member.isPodWithoutAgent() || (unready && !member.standsBy());
     }
 
     public LeadEligibility inOrder(long newOrder) {

@@ -20,7 +20,8 @@ import java.util.UUID;
  * the state and the snapshot, because a cluster may have a million of them. About 75 bytes for a member with an agent.
  *
  * <pre>
- * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby;
+ * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby,
+ * 8 for a pod without an agent;
  * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
  * </pre>
  *
@@ -36,6 +37,7 @@ public final class MemberSpec {
     private static final int HAS_INSTANCE = 1;
     private static final int LEADS_WHEN_READY = 2;
     private static final int STANDS_BY = 4;
+    private static final int POD_WITHOUT_AGENT = 8;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] packed;
@@ -87,6 +89,18 @@ public final class MemberSpec {
         return (packed[1] & STANDS_BY) != 0;
     }
 
+    /**
+     * The same member as a pod without an agent, whose address a node has confirmed with the API server. It never leads,
+     * because it can't be fenced. Needs {@link FormatLevel#CONDITIONS}.
+     */
+    public MemberSpec asPodWithoutAgent() {
+        return withFlags(POD_WITHOUT_AGENT);
+    }
+
+    public boolean isPodWithoutAgent() {
+        return (packed[1] & POD_WITHOUT_AGENT) != 0;
+    }
+
     private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
         changed[1] |= (byte) flags;
@@ -125,7 +139,7 @@ public final class MemberSpec {
                 throw new CorruptDataException("unknown heartbeat mode");
             }
             int flags = in.getByte();
-            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY)) {
+            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY | POD_WITHOUT_AGENT)) {
                 throw new CorruptDataException("unknown flags: " + flags);
             }
             if ((flags & HAS_INSTANCE) != 0) {

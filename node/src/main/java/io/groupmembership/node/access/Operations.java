@@ -48,6 +48,7 @@ public final class Operations {
             Operation.of("DELETE", GROUP + "/members/{memberId}", "delete", "members", "group", "memberId"),
             Operation.of("POST", GROUP + "/evidence", "create", "evidence", "group"),
             Operation.of("POST", GROUP + "/evidence:look", "create", "evidence", "group"),
+            Operation.of("POST", GROUP + "/pods", "create", "evidence", "group"),
             Operation.of("GET", KEYS, "list", "keys"),
             Operation.of("GET", KEY, "get", "keys", "key"),
             Operation.of("PUT", KEY, "update", "keys", "key"),

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +113,7 @@ public final class LeaderLoop implements AutoCloseable {
     private CompletableFuture<Void> removing = CompletableFuture.completedFuture(null);
 
     private volatile Consumer<MonitoredMember> prober = _ -> {};
+    private volatile UnaryOperator<Command.Target> explainer = UnaryOperator.identity();
     private @Nullable LeaderTerm leading;
     private CompletableFuture<Result> registering = NOTHING;
     private boolean registered;
@@ -130,6 +132,11 @@ public final class LeaderLoop implements AutoCloseable {
     /** Sets the action that probes members that may rejoin, for {@link #RETURNS}. */
     public void setProber(Consumer<MonitoredMember> newProber) {
         prober = newProber;
+    }
+
+    /** Sets the function that adds what this node knows to the evidence of a removal. */
+    public void setExplainer(UnaryOperator<Command.Target> newExplainer) {
+        explainer = newExplainer;
     }
 
     public void start() {
@@ -265,7 +272,9 @@ public final class LeaderLoop implements AutoCloseable {
 
     private void remove(RemovalBatcher cut) {
         if (removing.isDone()) {
-            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong()));
+            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong())).stream()
+                    .map(explainer)
+                    .toList();
             removing = CompletableFuture.allOf(
                     RemoveCommands.of(due).stream().map(this::remove).toArray(CompletableFuture[]::new));
         }

@@ -31,7 +31,7 @@ final class ConnectedMember extends PingedMember implements Connection.Owner {
             Wire wire) {
         super(member, lease, nowNanos, firstNanos, group, MemberAddress.of(member, wire.hosts(), nowNanos), heartbeats);
         this.wire = wire;
-        this.connection = new Connection(place, member.mode(), this);
+        this.connection = new Connection(place, member, this);
     }
 
     /**

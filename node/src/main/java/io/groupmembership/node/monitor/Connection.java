@@ -1,5 +1,6 @@
 package io.groupmembership.node.monitor;
 
+import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.protocol.HeartbeatMode;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ final class Connection {
     final HeartbeatMode mode;
     final Owner owner;
 
+    /** Whether the API server has confirmed the address as that of a pod, so that it may be in any network. */
+    final boolean confirmed;
+
     /** Whether it is queued to connect. */
     boolean waiting;
     /** Whether it is no longer needed: queues skip it. */
@@ -23,9 +27,10 @@ final class Connection {
     /** The current attempt, if there is one. */
     ConnectionProbes.@Nullable Attempt attempt;
 
-    Connection(MemberAddress place, HeartbeatMode mode, Owner owner) {
+    Connection(MemberAddress place, MonitoredMember member, Owner owner) {
         this.place = place;
-        this.mode = mode;
+        this.mode = member.mode();
+        this.confirmed = member.member().spec().isPodWithoutAgent();
         this.owner = owner;
     }
 }

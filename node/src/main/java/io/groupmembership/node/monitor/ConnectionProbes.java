@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Pings over TCP. An accepted connection, or an HTTP status from 200 to 399 over it, is the answer.
  *
  * <p>Members outside the allowed networks are never connected to, and each ping to them fails. This is checked at each
- * ping, because a name may resolve differently each time.
+ * ping, because a name may resolve differently each time. Pods that the API server has confirmed are exempt.
  *
  * <p>The number of open attempts is limited; the others wait in a queue. An attempt stays open until it succeeds, fails
  * or has taken an interval. Used only on the event loop.
@@ -170,7 +170,7 @@ final class ConnectionProbes implements Closeable {
         connection.attempt = attempt;
         open++;
         meter.pingsSent++;
-        if (!networks.permits(target.getAddress())) {
+        if (!connection.confirmed && !networks.permits(target.getAddress())) {
             fail(attempt, "outside gm.probe-networks");
             return;
         }

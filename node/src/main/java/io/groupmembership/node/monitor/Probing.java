@@ -45,7 +45,7 @@ final class Probing {
             this.memberHash =
                     MemberHash.of(member.group().namespace(), member.group().name(), member.memberId());
             this.line = new TcpConnection(wire.lines(), this, wire.in());
-            this.connection = new Connection(place, member.mode(), this);
+            this.connection = new Connection(place, member, this);
         }
 
         @Override

@@ -231,6 +231,7 @@ class BadInputApiTest {
                 "/v1/namespaces/default/groups/g/members:batch",
                 "/v1/namespaces/default/groups/g/evidence",
                 "/v1/namespaces/default/groups/g/evidence:look",
+                "/v1/namespaces/default/groups/g/pods",
                 "/v1/namespaces/default/kv",
                 "/v1/namespaces/default/kv/a/b"
             })

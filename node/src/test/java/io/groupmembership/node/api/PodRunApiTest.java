@@ -2,6 +2,7 @@ package io.groupmembership.node.api;
 
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.notNullValue;
@@ -18,7 +19,14 @@ import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
 import io.restassured.specification.RequestSpecification;
 import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
@@ -193,6 +201,123 @@ class PodRunApiTest {
         look(incarnation).statusCode(200).body("removed", equalTo(1));
         removal().body("incarnation", equalTo((int) incarnation));
         look(incarnation).statusCode(200).body("removed", equalTo(0));
+    }
+
+    @Test
+    void aPodThatLosesItsLabelIsRevokedButNotRemoved() {
+        long incarnation = runAndJoin();
+
+        kubernetesHas(FIRST, "labels: {groupmembership.io/group: other}");
+        look(incarnation).statusCode(200).body("removed", equalTo(1));
+
+        assertThat(member().revocation()).isNotNull();
+        join(agent).statusCode(425).body("detail", equalTo("the pod has lost its label"));
+    }
+
+    @Test
+    void aPodWithASidecarThatIsGoneKeepsItsLease() {
+        long incarnation = runAndJoin();
+
+        apiServer().delete(podUrl()).then().statusCode(200);
+
+        look(incarnation).statusCode(200).body("removed", equalTo(0));
+    }
+
+    // ---- pods without a sidecar; this node may otherwise connect only to 10.0.0.0/8
+
+    private String latePod(String app) {
+        return podJson(app, "labels: {groupmembership.io/group: payments}")
+                .replace("groupmembership.io/injected", "other")
+                .replace("10.1.2.3", "127.0.0.1");
+    }
+
+    private ValidatableResponse add(String caller, String address, String more) {
+        return as(caller)
+                .body("{" + more + "\"memberId\":\"" + pod + "\",\"address\":\"" + address
+                        + "\",\"metadata\":{\"kubernetes.io/pod-uid\":\"uid-" + pod + "\"}}")
+                .post(GROUP + "/pods")
+                .then();
+    }
+
+    private ValidatableResponse add(ServerSocket port) {
+        return add("x.ci.x", "127.0.0.1:" + port.getLocalPort(), "");
+    }
+
+    private long addRunning(ServerSocket port) {
+        put(latePod(FIRST));
+        return add(port).statusCode(201).extract().jsonPath().getLong("incarnation");
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
+    }
+
+    @Test
+    void aPodWithoutASidecarIsAMemberForOneRunAndCannotLead() throws IOException {
+        try (ServerSocket port = listen()) {
+            long incarnation = addRunning(port);
+            add(port).statusCode(200);
+            assertThat(member().leadOrder()).isZero();
+            assertThat(member().spec().isPodWithoutAgent()).isTrue();
+
+            put(latePod(SECOND));
+            look(incarnation).statusCode(200);
+            removal().body("reason", equalTo("crashed")).body("probes[0].path", equalTo("kubelet"));
+        }
+    }
+
+    @Test
+    void aPodWithoutASidecarLeavesWithItsLabelAndWhenItIsGone() throws IOException {
+        try (ServerSocket port = listen()) {
+            long first = addRunning(port);
+            put(latePod(FIRST).replace("groupmembership.io/group", "app"));
+            look(first).statusCode(200);
+            removal().body("reason", equalTo("evicted")).body("probes[0].result", containsString("lost the label"));
+
+            long second = addRunning(port);
+            apiServer().delete(podUrl()).then().statusCode(200);
+            look(second).statusCode(200);
+            removal().body("reason", equalTo("left"));
+        }
+    }
+
+    @Test
+    void aNodeConnectsToNothingThatTheApiServerHasNotConfirmed() throws IOException {
+        try (ServerSocket port = listen()) {
+            add(port).statusCode(404);
+            Map.of(
+                            latePod(FIRST).replace("uid-", "other-"), 404,
+                            latePod(FIRST).replace("127.0.0.1", "127.0.0.2"), 400,
+                            latePod(FIRST).replace("spec:", "spec:\n  hostNetwork: true"), 400,
+                            latePod(FIRST).replace("group: payments", "group: other"), 425,
+                            latePod(FIRST).replace("{other:", "{groupmembership.io/injected:"), 425,
+                            latePod(CRASHED), 425)
+                    .forEach((yaml, status) -> {
+                        put(yaml);
+                        add(port).statusCode(status);
+                    });
+            put(latePod(FIRST));
+            String address = "127.0.0.1:" + port.getLocalPort();
+            add("x." + pod + ".x", address, "").statusCode(403);
+            add("x.ci.x", address, "\"heartbeatAddress\":\"127.0.0.2:1\",")
+                    .statusCode(400)
+                    .body("field", equalTo("heartbeatAddress"));
+
+            port.setSoTimeout(1);
+            assertThatThrownBy(port::accept).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    @Test
+    void aPodWhosePortIsClosedStaysOut() throws IOException {
+        put(latePod(FIRST));
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+
+            add("x.ci.x", "127.0.0.1:" + notListening.getLocalPort(), "")
+                    .statusCode(425)
+                    .body("detail", containsString("can't connect to its port"));
+        }
     }
 
     private Member member() {

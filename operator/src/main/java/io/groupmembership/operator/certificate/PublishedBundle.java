@@ -29,6 +29,7 @@ final class PublishedBundle {
     private static final Logger LOG = Logger.getLogger(PublishedBundle.class);
     private static final String KEY = "ca.crt";
     private static final String LABEL = ApiGroup.NAME + "/ca-of";
+    private static final int LABEL_CHARACTERS = 63;
 
     private static final long LEFT_ALONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -51,7 +52,12 @@ final class PublishedBundle {
         this.client = client;
         this.watched = watched;
         this.name = ClusterCertificates.bundleName(clusterNamespace, cluster);
-        this.label = clusterNamespace + "." + cluster;
+        this.label = labelValue(clusterNamespace + "." + cluster);
+    }
+
+    /** Two clusters may get the same value, which does no harm: the name of the ConfigMap decides. */
+    static String labelValue(String text) {
+        return text.substring(0, Math.min(text.length(), LABEL_CHARACTERS)).replaceFirst("[.-]+$", "");
     }
 
     /**
@@ -145,7 +151,7 @@ final class PublishedBundle {
 
         private void leaveAlone(String namespace, @Nullable String why) {
             leftAlone.put(namespace, System.nanoTime());
-            LOG.warnf("can't publish the CAs of %s in namespace %s: %s", label, namespace, why);
+            LOG.warnf("can't publish %s in namespace %s: %s", name, namespace, why);
         }
     }
 

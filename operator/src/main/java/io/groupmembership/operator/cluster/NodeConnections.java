@@ -55,6 +55,9 @@ public final class NodeConnections {
         if (before != null && !before.uid().equals(uid) && connections.remove(key, before)) {
             before.http().close();
         }
+        if (!connections.containsKey(key)) {
+            RestoredSecrets.adopt(kubernetes, ClusterNames.of(key), owned);
+        }
         Connection connection = connections.computeIfAbsent(
                 key,
                 _ -> cluster.getSpec().securityOrDefault().usesTls()

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.events.v1.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -22,6 +24,12 @@ public final class EventWriter {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
     private static final String CONTROLLER = "operator.groupmembership.io";
     private static final int MESSAGE_CHARACTERS = 1_000;
+
+    /** Leaves room for the suffix in a name of 253 characters. */
+    private static final int NAME_CHARACTERS = 230;
+
+    /** Long enough for a new cluster to start. */
+    private static final Duration USUAL_WAIT = Duration.ofMinutes(2);
 
     /** The API server accepts microseconds, no more. */
     private static final DateTimeFormatter MICROSECONDS =
@@ -49,6 +57,11 @@ public final class EventWriter {
         Type(String word) {
             this.word = word;
         }
+
+        /** Waiting is part of a healthy start, so only a long wait is a warning. */
+        public static Type ofWait(Instant since, Instant now) {
+            return now.isBefore(since.plus(USUAL_WAIT)) ? NORMAL : WARNING;
+        }
     }
 
     /**
@@ -68,7 +81,7 @@ public final class EventWriter {
     }
 
     public void write(ObjectReference regarding, Type type, String action, String reason, String message) {
-        if (!before.isNew(regarding.getUid(), action + '\0' + reason + '\0' + message)) {
+        if (!before.isNew(regarding.getUid(), type.word + action + '\0' + reason + '\0' + message)) {
             return;
         }
         try {
@@ -80,8 +93,7 @@ public final class EventWriter {
                     .resource(new EventBuilder()
                             .withNewMetadata()
                             .withNamespace(regarding.getNamespace())
-                            .withName(regarding.getName() + "."
-                                    + UUID.randomUUID().toString().substring(0, 13))
+                            .withName(name(regarding.getName()))
                             .endMetadata()
                             .withEventTime(new MicroTime(
                                     MICROSECONDS.format(clock.instant().atOffset(ZoneOffset.UTC))))
@@ -100,6 +112,12 @@ public final class EventWriter {
         } catch (KubernetesClientException e) {
             LOG.info("could not write an event ({} {}: {}): {}", regarding.getName(), reason, message, e.getMessage());
         }
+    }
+
+    static String name(String object) {
+        String start = object.substring(0, Math.min(object.length(), NAME_CHARACTERS));
+        return start.replaceFirst("[.-]+$", "") + "."
+                + UUID.randomUUID().toString().substring(0, 13);
     }
 
     /** Refers to a pod as the subject of an event. */

@@ -6,12 +6,16 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.evidence.EvidenceDecision.Look;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
+import io.groupmembership.protocol.api.Problem;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Reports evidence to the nodes of a cluster. */
 final class EvidenceApi {
@@ -52,12 +56,41 @@ final class EvidenceApi {
         ended.forEach(one ->
                 members.add(new EvidenceRequest.Ended(one.memberId(), one.incarnation(), one.failed(), one.detail())));
         byte[] body = JSON.writeValueAsBytes(new EvidenceRequest(ApiGroup.OPERATOR, members));
-        return node.ask(
-                "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + path,
-                HttpRequest.newBuilder()
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(body)),
-                EvidenceApi::removed);
+        return node.ask(path(group) + path, post(body), EvidenceApi::removed);
+    }
+
+    /**
+     * Adds a pod that has no sidecar.
+     *
+     * @return why the nodes refuse it; empty if it is a member
+     */
+    Optional<String> addPod(GroupKey group, String name, HostPort address, Map<String, String> metadata)
+            throws IOException, InterruptedException {
+        byte[] body =
+                JSON.writeValueAsBytes(Map.of("memberId", name, "address", address.toString(), "metadata", metadata));
+        return node.ask(path(group) + "/pods", post(body), response -> {
+            if (response.status() == 200 || response.status() == 201) {
+                return Optional.empty();
+            }
+            Problem problem = JSON.readValue(response.body(), Problem.class);
+            if (problem.type().equals(Problem.TYPE_PREFIX + "not-found")) {
+                throw new UnknownPath("the nodes run an older release: upgrade them");
+            }
+            if (response.status() == 429 || response.status() >= 500) {
+                throw new IOException(problem.detail());
+            }
+            return Optional.of(problem.detail());
+        });
+    }
+
+    private static String path(GroupKey group) {
+        return "/v1/namespaces/" + group.namespace() + "/groups/" + group.name();
+    }
+
+    private static HttpRequest.Builder post(byte[] body) {
+        return HttpRequest.newBuilder()
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     }
 
     /** The node's version is too old for the request; another node may have a newer one. */

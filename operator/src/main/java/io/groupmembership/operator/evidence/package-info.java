@@ -1,4 +1,4 @@
-/** Reports to the nodes which processes have ended, from the kubelets' reports about containers. */
+/** Reports to the nodes what Kubernetes knows about pods: their labels, their readiness, and which have ended. */
 @NullMarked
 package io.groupmembership.operator.evidence;
 

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param binding of the Service that follows the members; empty if the object names none
  * @param leaderBinding of the Service that follows the leader; empty if the object names none
  * @param alsoIn other clusters with members in a group of the same name
+ * @param createAt the earliest time at which a missing object may be created
  */
 record GroupFacts(
         ClusterKey cluster,
@@ -31,6 +32,7 @@ record GroupFacts(
         Optional<ServiceBinding> binding,
         Optional<ServiceBinding> leaderBinding,
         List<ClusterKey> alsoIn,
+        Instant createAt,
         Instant now) {
     /** Whether the nodes can be read. */
     enum Reach {

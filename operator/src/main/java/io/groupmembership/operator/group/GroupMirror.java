@@ -118,7 +118,16 @@ public final class GroupMirror implements AutoCloseable {
         LabelWork labelWork = new LabelWork(cluster.key(), objects, follower, kubernetes, metrics);
         this.labels = scheduler.queue("leader-label", new WorkQueue<>(objects.labelWrites(), LABELS), labelWork);
         this.changes = new ObjectChanges(
-                cluster.key(), objects, follower, slices, policies, statuses, labels, policyWork, labelWork);
+                cluster.key(),
+                objects,
+                follower,
+                slices,
+                policies,
+                statuses,
+                labels,
+                policyWork,
+                statusWork,
+                labelWork);
         metrics.waiting("leader-slices", leaders::waiting);
         metrics.waiting("slices", members::waiting);
         metrics.waiting("policy", policies::waiting);

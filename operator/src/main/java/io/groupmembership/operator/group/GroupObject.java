@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @param generation increases with each change of the spec
  * @param createdAt RFC 3339 in UTC, so that sorting the texts sorts the times
  * @param autoCreated whether the operator created it
+ * @param marked whether somebody has added a label, an annotation or an owner, as Helm does
+ * @param hasOldLabel whether it has the label that older operators set, which keeps Helm from adopting it
  * @param status without ids
  * @param memberIdsHash the hash of the ids in the status
  */
@@ -33,6 +35,8 @@ record GroupObject(
         String createdAt,
         boolean beingDeleted,
         boolean autoCreated,
+        boolean marked,
+        boolean hasOldLabel,
         GroupSpec spec,
         GroupStatus status,
         int memberIdsHash)
@@ -40,6 +44,8 @@ record GroupObject(
     static GroupObject of(Group group) {
         ObjectMeta metadata = group.getMetadata();
         Map<String, String> annotations = metadata.getAnnotations() == null ? Map.of() : metadata.getAnnotations();
+        Map<String, String> labels = metadata.getLabels() == null ? Map.of() : metadata.getLabels();
+        boolean autoCreated = "true".equals(annotations.get(ApiGroup.AUTO_CREATED_ANNOTATION));
         GroupStatus status = group.getStatus();
         return new GroupObject(
                 metadata.getNamespace().intern(),
@@ -49,27 +55,41 @@ record GroupObject(
                 metadata.getGeneration() == null ? 1 : metadata.getGeneration(),
                 metadata.getCreationTimestamp() == null ? "" : metadata.getCreationTimestamp(),
                 metadata.getDeletionTimestamp() != null,
-                "true".equals(annotations.get(ApiGroup.AUTO_CREATED_ANNOTATION)),
+                autoCreated,
+                !metadata.getOwnerReferences().isEmpty()
+                        || Stream.concat(labels.entrySet().stream(), annotations.entrySet().stream())
+                                .anyMatch(GroupObject::isMark),
+                autoCreated && ApiGroup.OPERATOR.equals(labels.get(ApiGroup.MANAGED_BY_LABEL)),
                 group.getSpec(),
                 status.toBuilder().memberIds(List.of()).build(),
                 status.memberIds().hashCode());
+    }
+
+    /** A restore labels every object, and so says nothing about who wants it. */
+    private static boolean isMark(Map.Entry<String, String> entry) {
+        return !entry.getKey().equals(ApiGroup.AUTO_CREATED_ANNOTATION)
+                && !entry.getKey().startsWith("velero.io/")
+                && !ApiGroup.OPERATOR.equals(entry.getValue());
     }
 
     GroupKey key() {
         return new GroupKey(namespace, name);
     }
 
-    /** The cluster that the group belongs to; empty if it is not set yet. */
+    /** The cluster that the group belongs to: the one in the spec, or else the one that has claimed it. */
     Optional<ClusterKey> cluster() {
         ClusterRef reference = spec.clusterRef();
         return reference == null
-                ? Optional.empty()
+                ? Optional.ofNullable(status.cluster()).flatMap(text -> ClusterKey.parse(text, namespace))
                 : Optional.of(new ClusterKey(reference.namespaceOr(namespace), reference.name()));
     }
 
-    /** Whether the operator created it, and nobody has changed its spec since. */
+    /** Whether the operator created it, and nobody has changed it. A restore resets the generation, but not the spec. */
     boolean isNobodys() {
-        return autoCreated && generation == 1;
+        return autoCreated
+                && !marked
+                && generation == 1
+                && spec.withClusterRef(null).equals(GroupSpec.EMPTY);
     }
 
     /** The Service whose endpoints are the members. */

@@ -15,12 +15,14 @@ import io.groupmembership.operator.group.slice.ServiceInfoReader;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.group.slice.SliceObjects;
 import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.injection.PodNamespace;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -195,6 +197,10 @@ public final class GroupObjects implements AutoCloseable {
 
     Optional<ServiceInfo> service(ServiceKey key) {
         return services.get(key.namespace(), key.name());
+    }
+
+    public Optional<PodNamespace> namespace(String name) {
+        return namespaces.get("", name).map(there -> new PodNamespace(name, there.labels(), Map.of()));
     }
 
     NamespaceVerdict verdict(String namespace, GroupMembershipCluster cluster) {

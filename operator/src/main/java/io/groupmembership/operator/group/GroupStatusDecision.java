@@ -8,9 +8,11 @@ import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.GroupFacts.NamespaceVerdict;
 import io.groupmembership.operator.group.GroupFacts.Reach;
 import io.groupmembership.operator.group.follow.GroupSummary;
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -21,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Decides what to do with a group's object.
  *
  * <ul>
- *   <li>A group with members but no object gets one that names its cluster, if the namespace allows it.
- *   <li>The object belongs to the cluster that it names. If it names none, the first cluster with members in it claims
- *       it. Groups of other clusters with the same name are not mirrored, which the object's own cluster reports in the
- *       condition {@value #CONFLICT}.
+ *   <li>A group with members but no object gets one with an empty spec, if the namespace allows it and {@link
+ *       GroupCreation} agrees.
+ *   <li>The object belongs to the cluster in its spec. Without one, the first cluster with members claims it in the
+ *       status, and passes it on once only another cluster has members. Groups of other clusters with the same name are
+ *       not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
  *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is, and
  *       Synced becomes false.
- *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY}.
+ *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY}, or
+ *       if its cluster does not allow the namespace.
  * </ul>
  */
 sealed interface GroupStatusDecision {
@@ -42,8 +46,10 @@ sealed interface GroupStatusDecision {
 
     record Create() implements GroupStatusDecision {}
 
-    /** Sets the cluster of an object that names none. */
-    record Claim(GroupObject object) implements GroupStatusDecision {}
+    /** Sets the cluster of an object whose spec names none. */
+    record Claim(GroupObject object, ClusterKey cluster) implements GroupStatusDecision {}
+
+    record DropOldLabel(GroupObject object) implements GroupStatusDecision {}
 
     /** @param idsAreKnown whether the status has the ids; otherwise the object keeps its ids */
     record PatchStatus(GroupObject object, GroupStatus status, boolean idsAreKnown) implements GroupStatusDecision {}
@@ -67,24 +73,37 @@ sealed interface GroupStatusDecision {
     static GroupStatusDecision of(GroupFacts facts) {
         boolean inhabited = facts.group().filter(group -> group.members() > 0).isPresent();
         if (facts.object().isEmpty()) {
-            return inhabited ? creation(facts.namespace()) : Nothing.AT_ALL;
+            return inhabited ? creation(facts) : Nothing.AT_ALL;
         }
         GroupObject object = facts.object().get();
         if (object.beingDeleted()) {
             return Nothing.AT_ALL;
         }
         if (object.cluster().isEmpty()) {
-            return inhabited && facts.namespace() == NamespaceVerdict.ALLOWED ? new Claim(object) : Nothing.AT_ALL;
+            return inhabited && facts.namespace() == NamespaceVerdict.ALLOWED
+                    ? new Claim(object, facts.cluster())
+                    : Nothing.AT_ALL;
         }
         if (!object.cluster().get().equals(facts.cluster())) {
             return inhabited ? new NotMirrored(NotMirrored.Reason.OTHER_CLUSTER) : Nothing.AT_ALL;
         }
+        if (object.hasOldLabel()) {
+            return new DropOldLabel(object);
+        }
+        if (object.isNobodys() && facts.namespace() == NamespaceVerdict.NOT_ALLOWED) {
+            return new Delete(object);
+        }
+        boolean deserted = facts.group().isPresent() && !inhabited && facts.reach() == Reach.CONNECTED;
+        if (deserted && object.spec().clusterRef() == null && !facts.alsoIn().isEmpty()) {
+            return new Claim(object, Collections.min(facts.alsoIn()));
+        }
         return ofOwn(facts, object);
     }
 
-    private static GroupStatusDecision creation(NamespaceVerdict namespace) {
-        return switch (namespace) {
-            case ALLOWED -> new Create();
+    private static GroupStatusDecision creation(GroupFacts facts) {
+        return switch (facts.namespace()) {
+            case ALLOWED ->
+                facts.now().isBefore(facts.createAt()) ? new Nothing(Optional.of(facts.createAt())) : new Create();
             case NOT_ALLOWED -> new NotMirrored(NotMirrored.Reason.NAMESPACE_NOT_ALLOWED);
             case MISSING -> new NotMirrored(NotMirrored.Reason.NAMESPACE_MISSING);
         };
@@ -117,8 +136,10 @@ sealed interface GroupStatusDecision {
 
     private static GroupStatus status(GroupFacts facts, GroupObject object) {
         GroupStatus before = object.status();
-        GroupStatus.Builder status =
-                before.toBuilder().observedGeneration(object.generation()).conditions(conditions(facts, object));
+        GroupStatus.Builder status = before.toBuilder()
+                .cluster(facts.cluster().toString())
+                .observedGeneration(object.generation())
+                .conditions(conditions(facts, object));
         facts.group()
                 .ifPresent(group -> status.view(group.view())
                         .members(group.members())
@@ -188,7 +209,15 @@ sealed interface GroupStatusDecision {
         }
         return switch (facts.policy()) {
             case PolicyState.InForce _ ->
-                new Finding(GroupStatus.READY, Status.TRUE, "Kept", "the group belongs to cluster " + facts.cluster());
+                new Finding(
+                        GroupStatus.READY,
+                        Status.TRUE,
+                        "Kept",
+                        "the group belongs to cluster " + facts.cluster()
+                                + (object.isNobodys()
+                                        ? "; the operator created this object, and deletes it " + EXPIRY.toMinutes()
+                                                + " minutes after the last member has left"
+                                        : ""));
             case PolicyState.Refused(var policy, String detail) ->
                 new Finding(GroupStatus.READY, Status.FALSE, "PolicyRefused", detail);
             case PolicyState.Unknown _, PolicyState.Unreachable _ ->

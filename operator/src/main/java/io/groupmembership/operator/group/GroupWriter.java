@@ -3,8 +3,9 @@ package io.groupmembership.operator.group;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.crds.ApiGroup;
-import io.groupmembership.crds.ClusterRef;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes {@code Group} objects. Status and claim use server-side apply, bound to the object's UID. Objects are created
+ * Writes {@code Group} objects, but never their spec. Status and claim use server-side apply, bound to the object's UID. Objects are created
  * with a plain POST, because apply would take over a user's object with the same name and mark it as ours.
  */
 final class GroupWriter {
@@ -29,12 +30,8 @@ final class GroupWriter {
     }
 
     /** @return empty if an object with this name exists already */
-    Optional<Group> create(GroupKey key, ClusterKey cluster) {
-        Group group = Group.of(
-                key.namespace(),
-                key.name(),
-                GroupSpec.EMPTY.withClusterRef(new ClusterRef(cluster.name(), cluster.namespace())));
-        group.getMetadata().setLabels(Map.of(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR));
+    Optional<Group> create(GroupKey key) {
+        Group group = Group.of(key.namespace(), key.name(), GroupSpec.EMPTY);
         group.getMetadata().setAnnotations(Map.of(ApiGroup.AUTO_CREATED_ANNOTATION, "true"));
         try {
             return Optional.of(kubernetes.resource(group).create());
@@ -46,10 +43,30 @@ final class GroupWriter {
         }
     }
 
-    Group claim(GroupObject object, ClusterKey cluster) {
+    /** @return empty if the object has changed since it was read: another cluster may have claimed it */
+    Optional<Group> claim(GroupObject object, ClusterKey cluster) {
         Group group = bare(object);
-        group.setSpec(GroupSpec.EMPTY.withClusterRef(new ClusterRef(cluster.name(), cluster.namespace())));
-        return kubernetes.resource(group).patch(ServerSideApply.UNFORCED);
+        group.getMetadata().setResourceVersion(object.resourceVersion());
+        group.setStatus(GroupStatus.builder().cluster(cluster.toString()).build());
+        try {
+            return Optional.of(kubernetes.resource(group).subresource("status").patch(ServerSideApply.FORCED));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == CONFLICT || e.getCode() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    Group dropOldLabel(GroupObject object) {
+        return kubernetes
+                .resources(Group.class)
+                .inNamespace(object.namespace())
+                .withName(object.name())
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\":{\"resourceVersion\":\"" + object.resourceVersion() + "\",\"labels\":{\""
+                                + ApiGroup.MANAGED_BY_LABEL + "\":null}}}");
     }
 
     /**

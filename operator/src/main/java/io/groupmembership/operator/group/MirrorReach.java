@@ -8,7 +8,7 @@ import java.time.Duration;
  * one by one. Times are nanoseconds from any origin.
  */
 final class MirrorReach {
-    static final Duration LOST_AFTER = Duration.ofSeconds(30);
+    static final Duration LOST_AFTER = Duration.ofSeconds(5);
 
     private boolean connected;
     private long sinceNanos;

@@ -27,6 +27,7 @@ final class ObjectChanges implements AutoCloseable {
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> labels;
     private final PolicyWork policyWork;
+    private final StatusWork statusWork;
     private final LabelWork labelWork;
 
     private final SlimInformer.Listener<GroupObject> groupListener = this::groupChanged;
@@ -45,6 +46,7 @@ final class ObjectChanges implements AutoCloseable {
             WriteScheduler.Queue<GroupKey> statuses,
             WriteScheduler.Queue<GroupKey> labels,
             PolicyWork policyWork,
+            StatusWork statusWork,
             LabelWork labelWork) {
         this.cluster = cluster;
         this.objects = objects;
@@ -54,6 +56,7 @@ final class ObjectChanges implements AutoCloseable {
         this.statuses = statuses;
         this.labels = labels;
         this.policyWork = policyWork;
+        this.statusWork = statusWork;
         this.labelWork = labelWork;
     }
 
@@ -86,13 +89,18 @@ final class ObjectChanges implements AutoCloseable {
 
     private void groupChanged(Optional<GroupObject> before, Optional<GroupObject> after) {
         boolean specChanged = !before.map(GroupObject::generation).equals(after.map(GroupObject::generation))
-                || !before.map(GroupObject::uid).equals(after.map(GroupObject::uid));
+                || !before.map(GroupObject::uid).equals(after.map(GroupObject::uid))
+                || !before.flatMap(GroupObject::cluster).equals(after.flatMap(GroupObject::cluster));
+        if (after.isEmpty()) {
+            before.map(GroupObject::key).ifPresent(statusWork::deleted);
+        }
         Stream.concat(before.stream(), after.stream())
                 .map(GroupObject::key)
                 .distinct()
                 .forEach(key -> {
                     statuses.changed(key);
-                    if (after.isEmpty() && before.filter(this::isOwn).isPresent()) {
+                    if (after.filter(this::isOwn).isEmpty()
+                            && before.filter(this::isOwn).isPresent()) {
                         policyWork.deleted(key);
                     }
                     if (specChanged) {

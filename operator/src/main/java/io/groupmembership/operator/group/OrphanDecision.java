@@ -14,6 +14,7 @@ import java.util.Set;
 /**
  * Decides what to do with a {@code Group} object whose cluster does not exist. Automatically created objects are
  * deleted. The others stay and report it in their status, because a user may create a group before its cluster.
+ * Their claim ends, so that another cluster can take them.
  */
 sealed interface OrphanDecision {
     String CLUSTER_NOT_FOUND = "ClusterNotFound";
@@ -26,9 +27,17 @@ sealed interface OrphanDecision {
     record Nothing() implements OrphanDecision {}
 
     static OrphanDecision of(GroupObject object, Set<ClusterKey> existing, Instant now) {
-        if (object.beingDeleted()
-                || object.cluster().isEmpty()
-                || existing.contains(object.cluster().get())) {
+        if (object.beingDeleted()) {
+            return new Nothing();
+        }
+        if (object.cluster().isEmpty()) {
+            // it was restored without its status, and no member has come
+            boolean expired = object.isNobodys()
+                    && !object.createdAt().isEmpty()
+                    && now.isAfter(Instant.parse(object.createdAt()).plus(GroupStatusDecision.EXPIRY));
+            return expired ? new Delete(object) : new Nothing();
+        }
+        if (existing.contains(object.cluster().get())) {
             return new Nothing();
         }
         if (object.isNobodys()) {
@@ -44,6 +53,7 @@ sealed interface OrphanDecision {
                     conditions, new Finding(type, Status.FALSE, CLUSTER_NOT_FOUND, message), object.generation(), now);
         }
         GroupStatus status = object.status().toBuilder()
+                .cluster(null)
                 .observedGeneration(object.generation())
                 .conditions(conditions)
                 .build();

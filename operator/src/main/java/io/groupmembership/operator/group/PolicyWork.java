@@ -53,7 +53,7 @@ final class PolicyWork implements WriteScheduler.Work<GroupKey> {
         };
     }
 
-    /** An object of this cluster was deleted. */
+    /** An object of this cluster was deleted, or belongs to another cluster now. */
     void deleted(GroupKey key) {
         states.remove(key);
         doubted.remove(key);
@@ -80,17 +80,23 @@ final class PolicyWork implements WriteScheduler.Work<GroupKey> {
 
     @Override
     public Turn decide(GroupKey key) {
-        Optional<GroupObject> object = objects.group(key);
+        Optional<GroupObject> object = own(key);
         if (object.isPresent()) {
             GroupObject there = object.get();
             deleted.remove(key);
-            boolean ours = there.cluster().equals(Optional.of(cluster.key())) && !there.beingDeleted();
+
             boolean allowed = objects.verdict(key.namespace(), cluster.resource()) == NamespaceVerdict.ALLOWED;
-            return ours && allowed && (doubted.contains(key) || !(state(there) instanceof PolicyState.InForce))
+            return !there.beingDeleted()
+                            && allowed
+                            && (doubted.contains(key) || !(state(there) instanceof PolicyState.InForce))
                     ? sync(key, there.spec())
                     : Turn.Nothing.AT_ALL;
         }
         return deleted.contains(key) ? sync(key, GroupSpec.EMPTY) : Turn.Nothing.AT_ALL;
+    }
+
+    private Optional<GroupObject> own(GroupKey key) {
+        return objects.group(key).filter(object -> object.cluster().equals(Optional.of(cluster.key())));
     }
 
     private Turn sync(GroupKey key, GroupSpec spec) {
@@ -112,7 +118,7 @@ final class PolicyWork implements WriteScheduler.Work<GroupKey> {
             case NodeApi.Answer.Unreachable _ -> new PolicyState.Unreachable();
         };
         boolean done = state instanceof PolicyState.InForce;
-        if (objects.group(key).isPresent()) {
+        if (own(key).isPresent()) {
             if (!state.equals(states.put(key, state))) {
                 statusChanged.accept(key);
             }

@@ -8,6 +8,7 @@ import io.groupmembership.operator.group.WriteScheduler.Turn;
 import io.groupmembership.operator.group.follow.ClusterFollower;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.group.slice.NoEndpoint;
 import io.groupmembership.operator.group.slice.ServiceInfo;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.group.slice.SliceInfo;
@@ -161,17 +162,27 @@ final class SliceWork implements WriteScheduler.Work<ServiceKey> {
             });
             return first;
         });
-        SlicePlan plan = SlicePlan.of(
-                service.get(),
-                cluster.key().toString(),
-                WantedEndpoints.of(service.get(), group.key(), members, leader, objects.pods()::byUid),
-                existing);
+        var wanted = WantedEndpoints.of(service.get(), group.key(), members, leader, objects.pods()::byUid);
+        SlicePlan plan = SlicePlan.of(service.get(), cluster.key().toString(), wanted, existing);
         Outcome outcome = carryOut(key, plan, service.get());
         if (outcome == Outcome.DONE) {
             String endpoints = leaderOnly ? "the leader is the endpoint" : "the members are the endpoints";
-            tell(key, group, ServiceBinding.bound(endpoints + " of Service " + key.name()));
+            tell(
+                    key,
+                    group,
+                    NoEndpoint.isUsable(service.get(), wanted)
+                            ? ServiceBinding.bound(endpoints + " of Service " + key.name())
+                            : withoutEndpoint(group.key(), key, leader, leaderOnly));
         }
         return outcome;
+    }
+
+    private ServiceBinding withoutEndpoint(
+            GroupKey group, ServiceKey service, Optional<MirroredMember> leader, boolean leaderOnly) {
+        NoEndpoint why = NoEndpoint.of(
+                group, follower.read(groups -> groups.members(group)), leader, leaderOnly, objects.pods()::byUid);
+        return ServiceBinding.refused(
+                why.reason(), "Service " + service.name() + " has no ready endpoint: " + why.message());
     }
 
     private Optional<ServiceBinding> refusal(GroupObject group, ServiceKey key, Optional<ServiceInfo> service) {

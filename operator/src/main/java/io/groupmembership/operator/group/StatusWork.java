@@ -30,6 +30,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
     private final PolicyWork policies;
     private final SliceWork slices;
     private final GroupWriter writer;
+    private final GroupCreation creation;
     private final MirrorMetrics metrics;
     private final InstantSource clock;
     private final ConcurrentMap<GroupKey, GroupStatusDecision.NotMirrored.Reason> notMirrored =
@@ -52,6 +53,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         this.policies = policies;
         this.slices = slices;
         this.writer = writer;
+        this.creation = new GroupCreation(objects.pods());
         this.metrics = metrics;
         this.clock = clock;
     }
@@ -61,6 +63,11 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         return notMirrored.size();
     }
 
+    /** A group's object was deleted. */
+    void deleted(GroupKey key) {
+        creation.deleted(key, clock.instant());
+    }
+
     @Override
     public Turn decide(GroupKey key) {
         Instant now = clock.instant();
@@ -68,7 +75,9 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         remember(key, decision);
         return switch (decision) {
             case GroupStatusDecision.Create() -> new Turn.Write(() -> create(key));
-            case GroupStatusDecision.Claim(GroupObject object) -> new Turn.Write(() -> claim(object));
+            case GroupStatusDecision.Claim(GroupObject object, ClusterKey by) ->
+                new Turn.Write(() -> claim(object, by));
+            case GroupStatusDecision.DropOldLabel(GroupObject object) -> new Turn.Write(() -> dropOldLabel(object));
             case GroupStatusDecision.PatchStatus(GroupObject object, GroupStatus status, boolean idsAreKnown) ->
                 new Turn.Write(() -> write(object, status, idsAreKnown));
             case GroupStatusDecision.Delete(GroupObject object) -> new Turn.Write(() -> delete(object));
@@ -94,6 +103,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 object.flatMap(named -> named.service().map(service -> slices.binding(named, service))),
                 object.flatMap(named -> named.leaderService().map(service -> slices.binding(named, service))),
                 List.copyOf(objects.alsoIn(key)),
+                object.isPresent() ? now : creation.earliest(key, follower.read(groups -> groups.members(key)), now),
                 now);
     }
 
@@ -118,13 +128,19 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
     }
 
     private Outcome create(GroupKey key) {
-        Optional<Group> created = metrics.counted("group-create", () -> writer.create(key, cluster.key()));
+        Optional<Group> created = metrics.counted("group-create", () -> writer.create(key));
         created.ifPresent(objects.groups()::wrote);
         return created.isPresent() ? Outcome.DUE : Outcome.DONE;
     }
 
-    private Outcome claim(GroupObject object) {
-        objects.groups().wrote(metrics.counted("group-claim", () -> writer.claim(object, cluster.key())));
+    private Outcome claim(GroupObject object, ClusterKey by) {
+        Optional<Group> claimed = metrics.counted("group-claim", () -> writer.claim(object, by));
+        claimed.ifPresent(objects.groups()::wrote);
+        return claimed.isPresent() ? Outcome.DUE : Outcome.AGAIN;
+    }
+
+    private Outcome dropOldLabel(GroupObject object) {
+        objects.groups().wrote(metrics.counted("group-label", () -> writer.dropOldLabel(object)));
         return Outcome.DUE;
     }
 

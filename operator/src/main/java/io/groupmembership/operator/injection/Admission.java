@@ -13,6 +13,7 @@ import io.groupmembership.operator.injection.ClusterDirectory.Reading;
 import io.groupmembership.operator.injection.InjectionDecision.AlreadyInjected;
 import io.groupmembership.operator.injection.InjectionDecision.Inject;
 import io.groupmembership.operator.injection.InjectionDecision.NotOurs;
+import io.groupmembership.operator.injection.InjectionDecision.Readmit;
 import io.groupmembership.operator.injection.InjectionDecision.Refuse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,9 +91,11 @@ final class Admission {
         ArrayNode patch;
         try {
             decision = InjectionDecision.of(pod, known.namespace(), known.clusters(), settings);
-            patch = decision instanceof Inject(InjectionPlan plan)
-                    ? PodMutator.patch(object, plan)
-                    : JSON.createArrayNode();
+            patch = switch (decision) {
+                case Inject(InjectionPlan plan) -> PodMutator.patch(object, plan);
+                case Readmit(RestoredPod restored) -> PodMutator.patch(object, restored);
+                case AlreadyInjected _, NotOurs _, Refuse _ -> JSON.createArrayNode();
+            };
         } catch (RuntimeException e) {
             LOG.errorf(
                     e,
@@ -110,6 +113,7 @@ final class Admission {
                 yield reviewed(patched(uid, patch, plan.warnings()), "injected");
             }
             case AlreadyInjected() -> reviewed(allowed(uid), "alreadyInjected");
+            case Readmit(RestoredPod restored) -> reviewed(patched(uid, patch, restored.warnings()), "alreadyInjected");
             case NotOurs(String why, boolean asked) -> {
                 AdmissionResponse response = allowed(uid);
                 if (asked) {

@@ -17,10 +17,9 @@ import java.util.stream.Stream;
  * Decides about a pod that is being created, only from the pod, its namespace and the clusters.
  *
  * <ol>
- *   <li>A pod without our label, in {@code kube-system} or in our own namespace, or the mirror of a static pod is never
- *       changed.
+ *   <li>A pod without our label, a pod in {@code kube-system}, and the mirror of a static pod are never changed.
  *   <li>A pod that already has our sidecar is left as it is, if its cluster still accepts it: the pod may be a copy, or
- *       come from a backup. The sidecar's place among the init containers does not matter. We put it first. If another
+ *       come from a backup. A {@link RestoredPod} may need more. The sidecar's place among the init containers does not matter. We put it first. If another
  *       webhook then puts a container in front (a mesh's proxy, network setup), it stays there, because two webhooks
  *       that both insist on being first would never settle. The application's own containers can't get in front,
  *       because they were in the pod before the sidecar.
@@ -32,6 +31,8 @@ public sealed interface InjectionDecision {
     record Inject(InjectionPlan plan) implements InjectionDecision {}
 
     record AlreadyInjected() implements InjectionDecision {}
+
+    record Readmit(RestoredPod pod) implements InjectionDecision {}
 
     /**
      * @param why a phrase that follows "label … has no effect: "
@@ -48,17 +49,15 @@ public sealed interface InjectionDecision {
         if (group.isEmpty()) {
             return new NotOurs("it has no label " + MemberPod.GROUP_LABEL, false);
         }
-        if (namespace.name().equals("kube-system") || namespace.name().equals(settings.systemNamespace())) {
-            return new NotOurs("no pod of namespace " + namespace.name() + " gets a sidecar", true);
-        }
-        if (MemberPod.annotations(pod).containsKey("kubernetes.io/config.mirror")) {
-            return new NotOurs("it mirrors a static pod, which only its kubelet can change", true);
+        Optional<String> exemption = PodRules.exemption(pod, namespace.name());
+        if (exemption.isPresent()) {
+            return new NotOurs(exemption.get(), true);
         }
         try {
             if (MemberPod.sidecar(pod).isPresent()) {
-                ClusterChoice.of(MemberOptions.cluster(pod), namespace, clusters);
+                Optional<RestoredPod> restored = RestoredPod.of(pod, namespace, clusters);
                 WhileLeaderRules.checkInjected(pod);
-                return new AlreadyInjected();
+                return restored.<InjectionDecision>map(Readmit::new).orElseGet(AlreadyInjected::new);
             }
             PodRules.check(pod, group.get());
             MemberOptions options = MemberOptions.read(pod);
@@ -82,7 +81,7 @@ public sealed interface InjectionDecision {
         Map<String, String> annotations = new TreeMap<>(MeshAnnotations.of(MemberPod.annotations(pod), namespace));
         annotations.put(MemberPod.INJECTED_ANNOTATION, image);
         if (options.cluster().isEmpty()) {
-            annotations.put(MemberPod.CLUSTER_ANNOTATION, key.toString());
+            annotations.put(MemberPod.CLUSTER_ANNOTATION, key.seenFrom(namespace.name()));
         }
         // the member must stay the container with the launcher, even if another webhook adds a first container
         options.whileLeader()

@@ -21,7 +21,7 @@ class InjectionWiring {
     @Singleton
     @DefaultBean
     InjectionSettings settings(OperatorSettings settings) {
-        return new InjectionSettings(settings.systemNamespace(), settings.sidecarImage());
+        return new InjectionSettings(settings.sidecarImage());
     }
 
     @Produces

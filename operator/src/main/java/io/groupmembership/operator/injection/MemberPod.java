@@ -6,9 +6,11 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.protocol.PodRun;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,11 @@ public final class MemberPod {
     /** The port on which nodes serve clients. */
     public static final int NODE_PORT = 7700;
 
+    /** Velero sets this on each object that it restores. */
+    private static final String RESTORE_LABEL = "velero.io/restore-name";
+
+    static final String GROUP_VARIABLE = "GM_GROUP";
+    static final String SERVER_VARIABLE = "GM_SERVER";
     static final String WHILE_LEADER_VARIABLE = "GM_WHILE_LEADER";
     static final String CHECK_VARIABLE = "GM_CHECK";
 
@@ -87,14 +94,27 @@ public final class MemberPod {
         return sidecarHas(pod, CHECK_VARIABLE);
     }
 
-    /** Unlike annotations, a container's variables can't change. */
     private static boolean sidecarHas(Pod pod, String variable) {
-        return sidecar(pod).stream()
-                .flatMap(container -> orEmpty(container.getEnv()).stream())
-                .anyMatch(one -> variable.equals(one.getName()));
+        return sidecarSetting(pod, variable).isPresent();
     }
 
-    /** The cluster of an injected pod. */
+    /** Unlike labels and annotations, a container's variables can't change. */
+    static Optional<String> sidecarSetting(Pod pod, String variable) {
+        return sidecar(pod).stream()
+                .flatMap(container -> orEmpty(container.getEnv()).stream())
+                .filter(one -> variable.equals(one.getName()))
+                .map(one -> Objects.requireNonNullElse(one.getValue(), ""))
+                .findFirst();
+    }
+
+    /** When the pod was restored from a backup; empty if it was not. */
+    public static Optional<Instant> restoredAt(Pod pod) {
+        return labels(pod).containsKey(RESTORE_LABEL)
+                ? Optional.ofNullable(pod.getMetadata().getCreationTimestamp()).map(Instant::parse)
+                : Optional.empty();
+    }
+
+    /** The cluster that the pod names; the webhook or the operator adds the annotation. */
     public static Optional<ClusterKey> cluster(Pod pod, String namespace) {
         return Optional.ofNullable(annotations(pod).get(CLUSTER_ANNOTATION))
                 .flatMap(text -> ClusterKey.parse(text.strip(), namespace));

@@ -7,13 +7,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.groupmembership.operator.certificate.ClusterCertificates;
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Converts a plan to a JSON patch (RFC 6902). The patch only adds things: init containers, volumes, the launcher, pull
+ * Converts a plan to a JSON patch (RFC 6902). For a new pod, the patch only adds things: init containers, volumes, the launcher, pull
  * secrets and annotations. It is based on the original JSON, so fields that our model does not know are kept.
  */
 final class PodMutator {
@@ -43,6 +45,45 @@ final class PodMutator {
             add(patch, "/metadata/annotations", JSON.valueToTree(plan.annotations()));
         }
         return patch;
+    }
+
+    /** Points the sidecar and its CAs at the cluster of the pod's new namespace. */
+    static ArrayNode patch(JsonNode pod, RestoredPod restored) {
+        ArrayNode patch = JSON.createArrayNode();
+        ClusterKey now = restored.cluster();
+        restored.former().ifPresent(former -> {
+            Map<String, String> texts = Map.of(
+                    former.clientUrl("http"),
+                    now.clientUrl("http"),
+                    former.clientUrl("https"),
+                    now.clientUrl("https"),
+                    ClusterCertificates.bundleName(former.namespace(), former.name()),
+                    ClusterCertificates.bundleName(now.namespace(), now.name()));
+            replaceIn(patch, pod, "/spec/initContainers", MemberPod.SIDECAR_NAME, texts);
+            replaceIn(patch, pod, "/spec/volumes", SidecarIdentity.VOLUME, texts);
+        });
+        return patch;
+    }
+
+    private static void replaceIn(ArrayNode patch, JsonNode pod, String list, String name, Map<String, String> texts) {
+        for (int i = 0; i < pod.at(list).size(); i++) {
+            if (pod.at(list + "/" + i + "/name").asText().equals(name)) {
+                replace(patch, pod.at(list).get(i), list + "/" + i, texts);
+            }
+        }
+    }
+
+    private static void replace(ArrayNode patch, JsonNode value, String path, Map<String, String> texts) {
+        if (value.isArray()) {
+            for (int i = 0; i < value.size(); i++) {
+                replace(patch, value.get(i), path + "/" + i, texts);
+            }
+        } else if (value.isObject()) {
+            value.properties()
+                    .forEach(field -> replace(patch, field.getValue(), path + "/" + escaped(field.getKey()), texts));
+        } else if (texts.containsKey(value.asText())) {
+            patch.addObject().put("op", "replace").put("path", path).put("value", texts.get(value.asText()));
+        }
     }
 
     /**

@@ -20,7 +20,17 @@ import java.util.stream.Stream;
 final class PodRules {
     private PodRules() {}
 
-    static void check(Pod pod, String group) throws RefusedException {
+    /** Why the label has no effect on a pod: a phrase. */
+    static Optional<String> exemption(Pod pod, String namespace) {
+        if (namespace.equals("kube-system")) {
+            return Optional.of("no pod of namespace kube-system gets a sidecar");
+        }
+        return MemberPod.annotations(pod).containsKey("kubernetes.io/config.mirror")
+                ? Optional.of("it mirrors a static pod, which only its kubelet can change")
+                : Optional.empty();
+    }
+
+    static void checkGroup(String group) throws RefusedException {
         Optional<String> problem = Names.groupProblem(group);
         if (problem.isPresent()) {
             throw new RefusedException(
@@ -29,6 +39,10 @@ final class PodRules {
                             + (group.isEmpty() ? "" : ", not " + Refusal.quoted(group))
                             + ": it is the name of a group");
         }
+    }
+
+    static void check(Pod pod, String group) throws RefusedException {
+        checkGroup(group);
         if (MemberPod.labels(pod).containsKey(MemberPod.LEADER_LABEL)) {
             throw new RefusedException(
                     Reason.INVALID_LABEL,

@@ -92,8 +92,10 @@ final class SidecarContainer {
                 field("GM_POD_UID", "metadata.uid"),
                 field("GM_K8S_NODE", "spec.nodeName"),
                 field("GM_POD_IP", "status.podIP"),
-                value("GM_GROUP", plan.group()),
-                value("GM_SERVER", plan.cluster().clientUrl(plan.identity().scheme())),
+                value(MemberPod.GROUP_VARIABLE, plan.group()),
+                value(
+                        MemberPod.SERVER_VARIABLE,
+                        plan.cluster().clientUrl(plan.identity().scheme())),
                 value("GM_ADDRESS", "$(GM_POD_IP):" + plan.applicationPort()),
                 value("GM_HEARTBEAT_ADDRESS", "$(GM_POD_IP):" + HEARTBEAT_PORT),
                 value("GM_LISTEN", "127.0.0.1:" + LOCAL_API_PORT),

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param token whether the nodes authenticate their callers
  */
 public record SidecarIdentity(Optional<String> cas, boolean token) {
-    private static final String VOLUME = "groupmembership-identity";
+    static final String VOLUME = "groupmembership-identity";
     private static final String DIRECTORY = "/var/run/secrets/" + ApiGroup.NAME;
     private static final long TOKEN_SECONDS = 3_600;
 

@@ -39,7 +39,7 @@ public final class WaitingPodEvents {
             WaitingMessage.of(pod, pod.cluster().flatMap(clusters), clock.instant())
                     .ifPresent(message -> events.write(
                             EventWriter.pod(pod.namespace(), pod.name(), pod.uid()),
-                            EventWriter.Type.WARNING,
+                            EventWriter.Type.ofWait(pod.since(), clock.instant()),
                             "Waiting",
                             message.reason(),
                             message.message()));

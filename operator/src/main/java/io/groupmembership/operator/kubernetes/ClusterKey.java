@@ -35,6 +35,11 @@ public record ClusterKey(String namespace, String name) implements Comparable<Cl
         return scheme + "://" + name + "." + namespace + ".svc:" + MemberPod.NODE_PORT;
     }
 
+    /** The shortest text that {@link #parse} reads as this key. It stays right if the namespace is copied. */
+    public String seenFrom(String ownNamespace) {
+        return namespace.equals(ownNamespace) ? name : toString();
+    }
+
     @Override
     public int compareTo(ClusterKey other) {
         return ORDER.compare(this, other);

@@ -3,15 +3,16 @@ package io.groupmembership.operator.pod;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.injection.WaitingMessage;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -25,7 +26,7 @@ public final class NonMemberEvents {
     private final EventWriter events;
     private final Function<ClusterKey, Optional<GroupMembershipCluster>> clusters;
     private final InstantSource clock;
-    private Set<UUID> foundBefore = Set.of();
+    private Map<UUID, Instant> outsideSince = Map.of();
 
     /** @param clusters finds a cluster without a request */
     public NonMemberEvents(
@@ -38,19 +39,33 @@ public final class NonMemberEvents {
     public void sweep(Stream<PodInfo> pods, Predicate<PodInfo> isMember) {
         List<PodInfo> outside =
                 pods.filter(NonMemberEvents::hasAgent).filter(isMember.negate()).toList();
-        Instant end = clock.instant().plus(LIMIT);
-        outside.stream()
-                .filter(pod -> foundBefore.contains(pod.uid()))
-                .takeWhile(_ -> clock.instant().isBefore(end))
-                .forEach(pod -> events.write(
-                        EventWriter.pod(pod.namespace(), pod.name(), pod.uid().toString()),
-                        EventWriter.Type.WARNING,
-                        "Joining",
-                        "NoMember",
-                        "The pod is not a member of group " + pod.group() + ": " + why(pod)));
-        Set<UUID> found = new HashSet<>();
-        outside.forEach(pod -> found.add(pod.uid()));
-        foundBefore = found;
+        Instant now = clock.instant();
+        Map<UUID, Instant> found = new HashMap<>();
+        for (PodInfo pod : outside) {
+            Instant since = outsideSince.get(pod.uid());
+            found.put(pod.uid(), since == null ? now : since);
+            if (since != null && clock.instant().isBefore(now.plus(LIMIT))) {
+                write(pod, EventWriter.Type.ofWait(since, now));
+            }
+        }
+        outsideSince = found;
+    }
+
+    private void write(PodInfo pod, EventWriter.Type ofWait) {
+        Optional<String> relabelled = relabelled(pod);
+        events.write(
+                EventWriter.pod(pod.namespace(), pod.name(), pod.uid().toString()),
+                relabelled.isPresent() ? EventWriter.Type.WARNING : ofWait,
+                "Joining",
+                "NoMember",
+                "The pod is not a member of group " + pod.group() + ": " + relabelled.orElseGet(() -> why(pod)));
+    }
+
+    private static Optional<String> relabelled(PodInfo pod) {
+        return pod.wayIn() instanceof WayIn.Sidecar(String group) && !group.equals(pod.group())
+                ? Optional.of("its label was changed, but its sidecar can join only group " + group
+                        + ". Change the label back, or create the pod again")
+                : Optional.empty();
     }
 
     /** Whether its sidecar runs, and so would join if it could. */

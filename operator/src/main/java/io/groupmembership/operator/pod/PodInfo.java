@@ -2,9 +2,11 @@ package io.groupmembership.operator.pod;
 
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.injection.WaitingPod;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.protocol.PodRun;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +22,15 @@ import java.util.UUID;
  * @param ready the pod's Ready condition
  * @param terminating whether it is being deleted
  * @param zone of its machine
- * @param cluster the cluster that it was injected for; empty if it was not injected
- * @param injected whether the webhook added the sidecar: pods that got the label after their creation have none
+ * @param cluster the cluster in its annotation
+ * @param wayIn how it becomes a member
  * @param memberContainers the names of the containers that make up the member
  * @param containers those of {@code spec.containers}, in order, and the sidecars
  * @param leadsWhenReady whether it may lead its group only while it is ready
  * @param drained whether it should get no more work
  * @param lead what depends on whether it leads
  * @param waiting what it waits for, if its sidecar has not joined yet
+ * @param restoredAt when it was restored from a backup, if it was
  */
 public record PodInfo(
         String namespace,
@@ -44,13 +47,14 @@ public record PodInfo(
         String hostname,
         String subdomain,
         Optional<ClusterKey> cluster,
-        boolean injected,
+        WayIn wayIn,
         List<String> memberContainers,
         List<ContainerInfo> containers,
         boolean leadsWhenReady,
         boolean drained,
         LeadInfo lead,
-        Optional<WaitingPod> waiting)
+        Optional<WaitingPod> waiting,
+        Optional<Instant> restoredAt)
         implements SlimInformer.Info {
     /**
      * @param runsCommand whether its command runs only while it leads
@@ -64,6 +68,11 @@ public record PodInfo(
         public boolean isLabelled() {
             return label.isPresent();
         }
+    }
+
+    /** Whether it has the sidecar. */
+    public boolean injected() {
+        return wayIn instanceof WayIn.Sidecar;
     }
 
     /** Whether none of its containers will run again. */

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.groupmembership.operator.injection.MemberPod;
 import io.groupmembership.operator.injection.WaitingPod;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo.LeadInfo;
 import io.groupmembership.protocol.PodRun;
@@ -51,13 +52,14 @@ final class PodInfoReader {
                 text(spec.getHostname()),
                 text(spec.getSubdomain()).intern(),
                 MemberPod.cluster(pod, text(metadata.getNamespace())),
-                MemberPod.sidecar(pod).isPresent(),
+                WayIn.of(pod),
                 List.copyOf(MemberPod.memberContainers(pod)),
                 containers(spec, status),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
                 "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)),
                 lead(pod),
-                WaitingPod.of(pod));
+                WaitingPod.of(pod),
+                MemberPod.restoredAt(pod));
     }
 
     private static LeadInfo lead(Pod pod) {

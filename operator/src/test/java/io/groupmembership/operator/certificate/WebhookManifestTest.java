@@ -62,7 +62,7 @@ class WebhookManifestTest {
                 .isEqualTo("Exists");
         assertThat(webhook.at("/namespaceSelector/matchExpressions/0/values"))
                 .extracting(JsonNode::asText)
-                .containsExactly("kube-system", NAMESPACE);
+                .containsExactly("kube-system");
         assertThat(webhook.at("/rules/0/operations").toString()).isEqualTo("[\"CREATE\"]");
         assertThat(webhook.at("/rules/0/resources").toString()).isEqualTo("[\"pods\"]");
         assertThat(webhook.path("failurePolicy").asText()).isEqualTo("Fail");

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -152,12 +153,13 @@ class DeletedClustersTest {
                 "",
                 "",
                 ClusterKey.parse(cluster, namespace),
-                true,
+                new WayIn.Sidecar("payments"),
                 List.of("app"),
                 List.of(),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 

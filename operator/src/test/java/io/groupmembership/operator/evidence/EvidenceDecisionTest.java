@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.operator.evidence.EvidenceDecision.Look;
 import io.groupmembership.operator.evidence.EvidenceDecision.Witness;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
@@ -56,12 +57,13 @@ class EvidenceDecisionTest {
                 "",
                 "",
                 Optional.empty(),
-                true,
+                new WayIn.Sidecar("payments"),
                 List.of("app", "helper"),
                 List.of(containers),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 

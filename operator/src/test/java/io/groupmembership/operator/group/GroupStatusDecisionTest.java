@@ -51,11 +51,23 @@ final class GroupStatusDecisionTest {
         private Optional<ServiceBinding> binding = Optional.empty();
         private Optional<ServiceBinding> leaderBinding = Optional.empty();
         private List<ClusterKey> alsoIn = List.of();
+        private Instant createAt = NOW;
         private Instant now = NOW;
 
         GroupStatusDecision decide() {
             return GroupStatusDecision.of(new GroupFacts(
-                    CLUSTER, KEY, group, reach, object, namespace, policy, binding, leaderBinding, alsoIn, now));
+                    CLUSTER,
+                    KEY,
+                    group,
+                    reach,
+                    object,
+                    namespace,
+                    policy,
+                    binding,
+                    leaderBinding,
+                    alsoIn,
+                    createAt,
+                    now));
         }
 
         GroupStatus patched() {
@@ -131,6 +143,53 @@ final class GroupStatusDecisionTest {
         facts.group = Optional.of(TWO);
         facts.namespace = NamespaceVerdict.NOT_ALLOWED;
         assertThat(facts.decide()).isEqualTo(Nothing.AT_ALL);
+    }
+
+    @Test
+    void noObjectIsCreatedWhileTheUsersOwnMayCome() {
+        facts.createAt = NOW.plusSeconds(30);
+
+        assertThat(facts.decide()).isEqualTo(new Nothing(Optional.of(facts.createAt)));
+    }
+
+    @Test
+    void aClaimPassesToTheOnlyClusterWithMembersUnlessTheSpecNamesOne() {
+        Group claimed = object(GroupSpec.EMPTY, false);
+        claimed.setStatus(GroupStatus.builder().cluster(CLUSTER.toString()).build());
+        facts.object = Optional.of(GroupObject.of(claimed));
+        facts.alsoIn = List.of(OTHER);
+        assertThat(facts.patched().cluster()).isEqualTo("platform/gm");
+
+        facts.group = Optional.of(EMPTIED);
+        assertThat(facts.decide()).isEqualTo(new Claim(GroupObject.of(claimed), OTHER));
+
+        facts.object = of(CLUSTER, false);
+        assertThat(facts.decide()).isInstanceOf(PatchStatus.class);
+    }
+
+    @Test
+    void anObjectOfAnOlderOperatorLosesItsLabelAndGoesIfItWasCopiedToAForbiddenNamespace() {
+        Group old = object(of(CLUSTER, true).orElseThrow().spec(), true);
+        old.getMetadata().setLabels(Map.of(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR));
+        facts.object = Optional.of(GroupObject.of(old));
+        assertThat(facts.decide()).isInstanceOf(GroupStatusDecision.DropOldLabel.class);
+
+        facts.object = of(CLUSTER, true);
+        facts.namespace = NamespaceVerdict.NOT_ALLOWED;
+        assertThat(facts.decide()).isInstanceOf(Delete.class);
+    }
+
+    @Test
+    void anObjectThatHelmHasAdoptedOrThatWasRestoredWithChangesIsSomebodys() {
+        Group group = object(GroupSpec.EMPTY, true);
+        group.getMetadata().setLabels(Map.of("velero.io/restore-name", "a"));
+        assertThat(GroupObject.of(group).isNobodys()).isTrue();
+
+        group.getMetadata().setLabels(Map.of(ApiGroup.MANAGED_BY_LABEL, "Helm"));
+        assertThat(GroupObject.of(group).isNobodys()).isFalse();
+        assertThat(GroupObject.of(object(GroupSpec.EMPTY.withService("a"), true))
+                        .isNobodys())
+                .isFalse();
     }
 
     @Test

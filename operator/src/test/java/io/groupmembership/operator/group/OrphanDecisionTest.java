@@ -67,4 +67,23 @@ final class OrphanDecisionTest {
             assertThat(decide(group, Set.of())).isEqualTo(new OrphanDecision.Nothing());
         }
     }
+
+    @Test
+    void aGeneratedGroupThatNoClusterHasClaimedGoesInTime() {
+        Group restored = group(true, 1, GroupSpec.EMPTY);
+        restored.getMetadata().setCreationTimestamp(NOW.minusSeconds(599).toString());
+        assertThat(decide(restored, Set.of())).isEqualTo(new OrphanDecision.Nothing());
+
+        restored.getMetadata().setCreationTimestamp(NOW.minusSeconds(601).toString());
+        assertThat(decide(restored, Set.of())).isInstanceOf(OrphanDecision.Delete.class);
+    }
+
+    @Test
+    void theClaimOfADeletedClusterEnds() {
+        Group claimed = group(false, 1, GroupSpec.EMPTY);
+        claimed.setStatus(GroupStatus.builder().cluster(GONE.toString()).build());
+
+        assertThat(((OrphanDecision.Tell) decide(claimed, Set.of())).status().cluster())
+                .isNull();
+    }
 }

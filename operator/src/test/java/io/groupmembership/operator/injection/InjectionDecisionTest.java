@@ -31,8 +31,7 @@ class InjectionDecisionTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> EXPECTATIONS =
             List.of("expected.yaml", "expected-warnings.txt", "expected-refusal.txt", "expected-untouched.txt");
-    private static final InjectionSettings SETTINGS =
-            new InjectionSettings("groupmembership-system", "docker.io/groupmembership/sidecar:1");
+    private static final InjectionSettings SETTINGS = new InjectionSettings("docker.io/groupmembership/sidecar:1");
 
     static Stream<InjectionCase> cases() throws IOException {
         return InjectionCase.all().stream();
@@ -52,6 +51,11 @@ class InjectionDecisionTest {
                 String text = refusal.reason().word() + " " + refusal.reason().code() + "\n" + refusal.message();
                 compare(one, "expected-refusal.txt", text);
                 expectNothingElse(one, "expected-refusal.txt");
+            }
+            case InjectionDecision.Readmit(RestoredPod pod) -> {
+                compare(one, "expected.yaml", patched(one.podJson(), PodMutator.patch(one.podJson(), pod)));
+                compare(one, "expected-warnings.txt", String.join("\n", pod.warnings()));
+                expectNothingElse(one, "expected.yaml", "expected-warnings.txt");
             }
             case AlreadyInjected() -> {
                 compare(one, "expected-untouched.txt", "it is injected already");

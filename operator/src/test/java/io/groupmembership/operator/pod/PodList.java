@@ -1,5 +1,7 @@
 package io.groupmembership.operator.pod;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.groupmembership.operator.informer.SlimInformer;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +10,12 @@ import java.util.stream.Stream;
 
 /** Pods that never change. */
 public record PodList(List<PodInfo> pods) implements PodDirectory {
+    public static PodList of(String... yamls) {
+        return new PodList(Stream.of(yamls)
+                .map(yaml -> PodInfoReader.read(Serialization.unmarshal(yaml, Pod.class), _ -> ""))
+                .toList());
+    }
+
     @Override
     public boolean hasSynced() {
         return true;

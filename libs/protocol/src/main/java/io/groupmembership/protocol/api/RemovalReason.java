@@ -22,6 +22,14 @@ public final class RemovalReason {
     }
 
     private static String evicted(Removal removal) {
+        for (Removal.Probe probe : removal.probes()) {
+            if (probe.path().equals("pod")) {
+                return probe.result();
+            }
+            if (probe.path().equals("kubelet")) {
+                return "its application ended or was restarted (" + probe.result() + ")";
+            }
+        }
         if (removal.probes().stream()
                 .anyMatch(probe -> probe.by().equals("recovery") && probe.path().equals("log"))) {
             return "the cluster was recovered from one node";

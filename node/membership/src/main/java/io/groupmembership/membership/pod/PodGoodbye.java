@@ -25,7 +25,7 @@ public enum PodGoodbye {
         if (!PodJoin.isOf(member, pod)) {
             return UNCERTAIN;
         }
-        if (PodJoin.fate(pod, member) instanceof RunRule.Fate.Ended) {
+        if (PodJoin.fateOfRun(pod, member) instanceof RunRule.Fate.Ended) {
             return ENDED;
         }
         if (!pod.deleting()) {

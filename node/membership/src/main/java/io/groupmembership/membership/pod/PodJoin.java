@@ -50,12 +50,18 @@ public sealed interface PodJoin {
             return new Admit(Optional.empty());
         }
         Optional<Member> own = found.filter(member -> isOf(member.spec(), pod));
-        Fate fate = own.map(member -> fate(pod, member.spec())).orElse(new Fate.Lives());
+        Fate fate = own.map(member -> fate(pod, group, member.spec())).orElse(new Fate.Lives());
         boolean lives = fate instanceof Fate.Lives;
         if (own.filter(member -> member.spec().instance().equals(instance)).isPresent()) {
             return lives
                     ? new Admit(Optional.empty())
-                    : new EndFormer(own.get(), fate, "the application run that joined has ended", SOON_SECONDS);
+                    : new EndFormer(
+                            own.get(),
+                            fate,
+                            fate instanceof Fate.Unlabelled
+                                    ? "the pod has lost its label"
+                                    : "the application run that joined has ended",
+                            SOON_SECONDS);
         }
         Optional<MemberSpec> waiting = found.flatMap(member -> Optional.ofNullable(member.revocation()))
                 .flatMap(Revocation::successor)
@@ -72,8 +78,17 @@ public sealed interface PodJoin {
         };
     }
 
-    /** The fate of a member that is this pod; a member without a run lives on. */
-    static Fate fate(PodSeen pod, MemberSpec member) {
+    /** The fate of a member that is this pod. An agent that the user has put into the pod needs no label. */
+    static Fate fate(PodSeen pod, String group, MemberSpec member) {
+        Fate fate = fateOfRun(pod, member);
+        boolean needsLabel = pod.injected() || member.isPodWithoutAgent();
+        return fate instanceof Fate.Lives && needsLabel && !pod.group().equals(Optional.of(group))
+                ? new Fate.Unlabelled()
+                : fate;
+    }
+
+    /** A member without a run lives on. */
+    static Fate fateOfRun(PodSeen pod, MemberSpec member) {
         Map<String, String> metadata = member.metadata();
         return PodRun.ofMember(metadata)
                 .map(run -> RunRule.fate(pod, run, PodRun.askedSeconds(metadata)))

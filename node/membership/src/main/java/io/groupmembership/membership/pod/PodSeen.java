@@ -12,11 +12,12 @@ import java.util.OptionalLong;
  * @param startsAsMember whether its containers start only once the sidecar is a member, as with older webhooks
  * @param graceLeftSeconds if it is being deleted: the rest of its grace period by the clock of the API server, which
  *     is negative once it is over
- * @param restarts whether its containers are restarted whatever their exit code
+ * @param restart the policy of the member's containers; if they differ, the one that restarts most
  * @param containers the containers that make up the member
  * @param leadsWhenReady whether it may lead its group only while it is ready
  * @param sinceSeconds the time of its last change, in seconds since 1970: pods that have waited long are checked less
- *     often
+ * often
+ * @param addresses its own IP addresses: none on the host's network
  */
 public record PodSeen(
         String uid,
@@ -24,10 +25,11 @@ public record PodSeen(
         boolean injected,
         boolean startsAsMember,
         OptionalLong graceLeftSeconds,
-        boolean restarts,
+        Restart restart,
         List<Container> containers,
         boolean leadsWhenReady,
-        long sinceSeconds) {
+        long sinceSeconds,
+        List<String> addresses) {
     public boolean deleting() {
         return graceLeftSeconds.isPresent();
     }
@@ -44,4 +46,17 @@ public record PodSeen(
      * @param atSeconds when, in seconds since 1970 by the clock of the pod's machine, rounded down
      */
     public record End(String id, String reason, int exitCode, long atSeconds) {}
+
+    /** When the kubelet starts a container again, from least to most often. */
+    public enum Restart {
+        NEVER,
+        ON_FAILURE,
+        /** Rules name the exit codes, which may include 0. */
+        BY_RULES,
+        ALWAYS;
+
+        boolean mayFollow(End end) {
+            return this != NEVER && (this != ON_FAILURE || end.exitCode() != 0);
+        }
+    }
 }

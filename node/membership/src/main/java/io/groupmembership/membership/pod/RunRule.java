@@ -2,6 +2,7 @@ package io.groupmembership.membership.pod;
 
 import io.groupmembership.membership.pod.PodSeen.Container;
 import io.groupmembership.membership.pod.PodSeen.End;
+import io.groupmembership.membership.pod.PodSeen.Restart;
 import io.groupmembership.protocol.PodRun;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +20,9 @@ import java.util.Optional;
  *       it ends at once. If one runs, the membership ends when its lease expires, because the next run may know the
  *       incarnation.
  *   <li>The membership also ends with its lease if the container had ended before the agent asked to join. Kubernetes'
- *       data may be some seconds old, so the next run may have joined under the name of this one.
+ *       data may be some seconds old, so the next run may have joined under the name of this one. This does not apply
+ *       if there can't be a next run, as after a Job has completed.
+ *   <li>If the pod loses its label, the membership ends when its lease expires, because the application runs on.
  *   <li>An agent's goodbye counts only if its application has ended too: see {@link PodGoodbye}.
  * </ol>
  */
@@ -55,6 +58,19 @@ public final class RunRule {
         if (!pod.injected()) {
             return new Admission.Unbound();
         }
+        return admission(pod, group, nowSeconds);
+    }
+
+    /** Whether a pod that got its label too late for a sidecar may join as a member without an agent. */
+    public static Admission withoutAgent(PodSeen pod, String group) {
+        if (pod.injected() || pod.deleting()) {
+            return new Admission.NotYet(
+                    pod.injected() ? "the pod has a sidecar" : "the pod is being deleted", LATEST_SECONDS);
+        }
+        return admission(pod, group, pod.sinceSeconds());
+    }
+
+    private static Admission admission(PodSeen pod, String group, long nowSeconds) {
         if (!pod.group().equals(Optional.of(group))) {
             return new Admission.NotYet(
                     "the pod does not have the label " + PodRun.GROUP_LABEL + ": " + group, LATEST_SECONDS);
@@ -106,6 +122,9 @@ public final class RunRule {
          * It has ended, but a container of the member is running: one of the next run, or one left over from this run.
          */
         record Overtaken(String detail) implements Fate {}
+
+        /** It continues, but its pod no longer has the group's label. */
+        record Unlabelled() implements Fate {}
     }
 
     /**
@@ -117,7 +136,7 @@ public final class RunRule {
         boolean somethingRuns = pod.containers().stream()
                 .anyMatch(container -> container.runningId().isPresent());
         boolean certain = true;
-        boolean failed = pod.restarts();
+        boolean failed = pod.restart() == Restart.ALWAYS;
         String detail = "";
         for (Container container : pod.containers()) {
             String id = ids.getOrDefault(container.name(), "");
@@ -125,12 +144,14 @@ public final class RunRule {
                 continue;
             }
             Optional<End> end = end(container, id);
-            certain &= end.filter(one -> one.atSeconds() > askedSeconds).isPresent();
+            certain &= end.filter(one ->
+                            one.atSeconds() > askedSeconds || !pod.restart().mayFollow(one))
+                    .isPresent();
             failed |= end.map(one -> one.exitCode() != 0).orElse(true);
             if (detail.isEmpty()) {
                 detail = container.name()
                         + end.map(one -> " ended: " + one.reason() + ", exit code " + one.exitCode())
-                                .orElse(" was restarted");
+                                .orElse(container.waitsFor().equals(UNKNOWN) ? " was lost" : " was restarted");
             }
         }
         if (detail.isEmpty()) {
@@ -144,22 +165,21 @@ public final class RunRule {
         return pod.containers().stream()
                         .anyMatch(container -> container.runningId().isPresent())
                 ? new Fate.Overtaken(detail)
-                : new Fate.Ended(failed || pod.restarts(), detail);
+                : new Fate.Ended(failed || pod.restart() == Restart.ALWAYS, detail);
     }
 
-    /** A container that its kubelet has lost track of is not gone, unless the kubelet has started another one. */
     private static boolean isGone(Container container, String id) {
         if (container.runningId().isPresent()) {
             return !PodRun.shortened(container.runningId().get()).equals(id);
         }
-        return end(container, id)
-                .map(end -> !end.reason().equals(UNKNOWN))
-                .orElse(!container.waitsFor().isEmpty());
+        return end(container, id).isPresent() || !container.waitsFor().isEmpty();
     }
 
+    /** A container that its kubelet has lost track of may still run, so that report is not an end. */
     private static Optional<End> end(Container container, String id) {
         return container.ends().stream()
-                .filter(end -> PodRun.shortened(end.id()).equals(id))
+                .filter(end ->
+                        PodRun.shortened(end.id()).equals(id) && !end.reason().equals(UNKNOWN))
                 .findFirst();
     }
 }

@@ -49,6 +49,9 @@ final class NextView {
     }
 
     Member add(MemberSpec spec) {
+        if (spec.isPodWithoutAgent()) {
+            return add(spec, LeadEligibility.FOLLOWS);
+        }
         return add(spec, spec.leadsWhenReady() ? LeadEligibility.NOT_YET : null);
     }
 

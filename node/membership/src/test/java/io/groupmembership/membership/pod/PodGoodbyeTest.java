@@ -30,7 +30,17 @@ class PodGoodbyeTest {
 
     private static PodGoodbye goodbye(String uid, OptionalLong graceLeftSeconds, Container app) {
         return PodGoodbye.of(
-                new PodSeen(uid, Optional.of("payments"), true, false, graceLeftSeconds, true, List.of(app), false, 0),
+                new PodSeen(
+                        uid,
+                        Optional.of("payments"),
+                        true,
+                        false,
+                        graceLeftSeconds,
+                        PodSeen.Restart.ALWAYS,
+                        List.of(app),
+                        false,
+                        0,
+                        List.of()),
                 MEMBER);
     }
 

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.pod.PodSeen.Container;
 import io.groupmembership.membership.pod.PodSeen.End;
+import io.groupmembership.membership.pod.PodSeen.Restart;
 import io.groupmembership.membership.pod.RunRule.Admission;
 import io.groupmembership.membership.pod.RunRule.Fate;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunRuleTest {
     private static final long CREATED = 1_000_000;
@@ -27,16 +31,21 @@ class RunRuleTest {
     }
 
     private static PodSeen pod(Container... containers) {
+        return pod(Restart.ALWAYS, containers);
+    }
+
+    private static PodSeen pod(Restart restart, Container... containers) {
         return new PodSeen(
                 "uid",
                 Optional.of("payments"),
                 true,
                 false,
                 OptionalLong.empty(),
-                true,
+                restart,
                 List.of(containers),
                 false,
-                CREATED);
+                CREATED,
+                List.of());
     }
 
     private static Fate fate(PodSeen pod, String run) {
@@ -77,7 +86,16 @@ class RunRuleTest {
     @Test
     void aCopyWithoutTheLabelIsNotAMemberEvenIfItRuns() {
         PodSeen copy = new PodSeen(
-                "uid", Optional.empty(), true, false, OptionalLong.empty(), true, List.of(APP_1), false, CREATED);
+                "uid",
+                Optional.empty(),
+                true,
+                false,
+                OptionalLong.empty(),
+                Restart.ALWAYS,
+                List.of(APP_1),
+                false,
+                CREATED,
+                List.of());
 
         assertThat(standing(copy))
                 .isInstanceOfSatisfying(
@@ -93,10 +111,11 @@ class RunRuleTest {
                 true,
                 true,
                 OptionalLong.empty(),
-                true,
+                Restart.ALWAYS,
                 List.of(waiting("PodInitializing")),
                 false,
-                CREATED);
+                CREATED,
+                List.of());
 
         assertThat(standing(older)).isEqualTo(new Admission.Unbound());
     }
@@ -104,7 +123,16 @@ class RunRuleTest {
     @Test
     void anAgentInAContainerOfItsOwnJoinsAsAnyProcess() {
         PodSeen plain = new PodSeen(
-                "uid", Optional.empty(), false, false, OptionalLong.empty(), true, List.of(), false, CREATED);
+                "uid",
+                Optional.empty(),
+                false,
+                false,
+                OptionalLong.empty(),
+                Restart.ALWAYS,
+                List.of(),
+                false,
+                CREATED,
+                List.of());
 
         assertThat(standing(plain)).isEqualTo(new Admission.Unbound());
     }
@@ -142,32 +170,40 @@ class RunRuleTest {
                 .isInstanceOf(Fate.Overtaken.class);
     }
 
-    @Test
-    void anUnknownContainerStatusDoesNotEndARun() {
-        End lost = new End("id-1", "ContainerStatusUnknown", 137, ENDED);
+    /** A kubelet reports this without the container's id. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "id-1"})
+    void ifTheKubeletHasLostAContainerTheLeaseIsWaitedFor(String id) {
+        End lost = new End(id, "ContainerStatusUnknown", 137, ENDED);
 
-        assertThat(fate(pod(waiting("ContainerStatusUnknown", lost)), "app=id-1"))
-                .isEqualTo(new Fate.Lives());
+        assertThat(fate(pod(Restart.NEVER, waiting("ContainerStatusUnknown", lost)), "app=id-1"))
+                .isEqualTo(new Fate.Overtaken("app was lost"));
     }
 
     @Test
     void aJobThatHasDoneItsWorkHasLeftAndAContainerThatIsRestartedHasNot() {
         Container done = waiting("Completed", new End("id-1", "Completed", 0, ENDED));
-        PodSeen job = new PodSeen(
-                "uid",
-                Optional.of("payments"),
-                true,
-                false,
-                OptionalLong.empty(),
-                false,
-                List.of(done),
-                false,
-                CREATED);
 
-        assertThat(fate(job, "app=id-1")).isEqualTo(new Fate.Ended(false, "app ended: Completed, exit code 0"));
+        assertThat(fate(pod(Restart.NEVER, done), "app=id-1"))
+                .isEqualTo(new Fate.Ended(false, "app ended: Completed, exit code 0"));
         assertThat(fate(pod(done), "app=id-1"))
                 .isInstanceOfSatisfying(
                         Fate.Ended.class, end -> assertThat(end.failed()).isTrue());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NEVER, 0, true",
+        "NEVER, 1, true",
+        "ON_FAILURE, 0, true",
+        "ON_FAILURE, 1, false",
+        "BY_RULES, 0, false",
+        "ALWAYS, 0, false"
+    })
+    void anExitInTheSecondOfTheJoinCountsOnlyIfNoRunCanFollow(Restart restart, int exitCode, boolean counts) {
+        PodSeen pod = pod(restart, waiting("Completed", new End("id-1", "Completed", exitCode, ASKED)));
+
+        assertThat(fate(pod, "app=id-1")).isInstanceOf(counts ? Fate.Ended.class : Fate.Overtaken.class);
     }
 
     @Test

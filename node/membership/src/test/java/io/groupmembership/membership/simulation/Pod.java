@@ -26,7 +26,7 @@ final class Pod {
     final PodRules rules;
     private final Simulation simulation;
     private final World world;
-    private final boolean labelled;
+    private boolean labelled;
 
     /** Whose token each incarnation is. */
     private final Map<Long, Integer> lent = new HashMap<>();
@@ -158,6 +158,13 @@ final class Pod {
         });
     }
 
+    /** A user sets or removes the label. */
+    void label(boolean present) {
+        labelled = present;
+        world.tell(() -> name + (present ? " gets" : " loses") + " its label");
+        tellNodes();
+    }
+
     /** A process of kubectl exec asks the agent for the lease. */
     void exec() {
         if (runs && agent.runs() && !agent.left && agent.heartbeat.isValid(clockNow())) {
@@ -221,14 +228,15 @@ final class Pod {
                         : List.of());
         return new PodSeen(
                 name,
-                labelled ? Optional.of(group.name()) : Optional.empty(),
+                Optional.empty(),
                 true,
                 false,
                 OptionalLong.empty(),
-                true,
+                PodSeen.Restart.ALWAYS,
                 List.of(app),
                 false,
-                0);
+                0,
+                List.of());
     }
 
     private static String id(int run) {
@@ -239,16 +247,17 @@ final class Pod {
     PodSeen seen() {
         return new PodSeen(
                 seen.uid(),
-                seen.group(),
+                labelled ? Optional.of(group.name()) : Optional.empty(),
                 seen.injected(),
                 seen.startsAsMember(),
                 deletionSeconds.stream()
                         .map(end -> end - clockNow() / World.SECOND)
                         .findAny(),
-                seen.restarts(),
+                seen.restart(),
                 seen.containers(),
                 seen.leadsWhenReady(),
-                seen.sinceSeconds());
+                seen.sinceSeconds(),
+                seen.addresses());
     }
 
     /** The kubelet reports in order, and a moment late. */
@@ -274,7 +283,9 @@ final class Pod {
     }
 
     private void look(Node node) {
-        node.state.member(group, name).ifPresent(member -> end(node, member, rules.fate(seen, member.spec())));
+        node.state
+                .member(group, name)
+                .ifPresent(member -> end(node, member, rules.fate(seen(), group.name(), member.spec())));
     }
 
     void end(Node node, Member member, Fate fate) {
@@ -290,7 +301,7 @@ final class Pod {
                                 member.assignmentEpoch(),
                                 LeaveReason.CRASHED,
                                 Evidence.NONE))));
-            case Fate.Overtaken _ ->
+            case Fate.Overtaken _, Fate.Unlabelled _ ->
                 simulation.raft.propose(node, new Command.Revoke(group, name, OptionalLong.of(member.incarnation())));
         }
     }

@@ -133,7 +133,7 @@ final class PodAgent extends Client {
                 pod.end(
                         node,
                         end.former(),
-                        pod.rules.fate(pod.seen(), end.former().spec()));
+                        pod.rules.fate(pod.seen(), group.name(), end.former().spec()));
             }
             case PodJoin.NotYet no
             when no.waiting().isPresent() ->

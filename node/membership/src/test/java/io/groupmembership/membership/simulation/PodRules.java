@@ -13,8 +13,8 @@ class PodRules {
         return new Lending();
     }
 
-    Fate fate(PodSeen pod, MemberSpec member) {
-        return PodJoin.fate(pod, member);
+    Fate fate(PodSeen pod, String group, MemberSpec member) {
+        return PodJoin.fate(pod, group, member);
     }
 
     PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
@@ -42,10 +42,27 @@ class PodRules {
     /** A run that is overtaken ends at once, and its lease is not waited for. */
     static final class EndsAtOnce extends PodRules {
         @Override
-        Fate fate(PodSeen pod, MemberSpec member) {
-            return super.fate(pod, member) instanceof Fate.Overtaken(String detail)
+        Fate fate(PodSeen pod, String group, MemberSpec member) {
+            return super.fate(pod, group, member) instanceof Fate.Overtaken(String detail)
                     ? new Fate.Ended(true, detail)
-                    : super.fate(pod, member);
+                    : super.fate(pod, group, member);
+        }
+    }
+
+    /** A pod that loses its label leaves at once, and its lease is not waited for. */
+    static final class DropsUnlabelledAtOnce extends PodRules {
+        @Override
+        Fate fate(PodSeen pod, String group, MemberSpec member) {
+            Fate fate = super.fate(pod, group, member);
+            return fate instanceof Fate.Unlabelled ? new Fate.Ended(false, "no label") : fate;
+        }
+    }
+
+    /** The label counts only at the join. */
+    static final class KeepsUnlabelled extends PodRules {
+        @Override
+        Fate fate(PodSeen pod, String group, MemberSpec member) {
+            return PodJoin.fateOfRun(pod, member);
         }
     }
 

@@ -59,6 +59,13 @@ class PodSimulationTest {
                     default -> world.at(at, () -> pod.applicationCrashes(again));
                 }
             }
+            // the copy has the label for a while, and another pod lacks it for a while
+            for (Pod pod : pods.subList(0, 2)) {
+                boolean isCopy = pod == pods.getFirst();
+                long at = random.nextLong(10 * World.SECOND, 40 * World.SECOND);
+                world.at(at, () -> pod.label(isCopy));
+                world.at(at + random.nextLong(World.MILLI, 28 * World.SECOND), () -> pod.label(!isCopy));
+            }
             world.runUntil(FAULTS_NANOS + 10 * World.SECOND);
             pods.forEach(pod -> {
                 pod.operatorAway = false;
@@ -113,6 +120,8 @@ class PodSimulationTest {
         return Stream.of(
                 new PodRules.LendsToAll(),
                 new PodRules.EndsAtOnce(),
+                new PodRules.DropsUnlabelledAtOnce(),
+                new PodRules.KeepsUnlabelled(),
                 new PodRules.SpeaksForAll(),
                 new PodRules.TrustsDeletion(),
                 new PodRules.JoinsAnewForAnyProcess(),

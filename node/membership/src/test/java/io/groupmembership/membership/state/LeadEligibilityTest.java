@@ -254,6 +254,28 @@ class LeadEligibilityTest {
     }
 
     @Test
+    void aPodWithoutAnAgentNeverLeadsWhateverIsChanged() {
+        cluster.in(PAYMENTS, TestCluster.plain("pod", "10.0.0.1:80").asPodWithoutAgent());
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.CONDITIONS);
+
+        for (Amendment change : List.of(
+                new Amendment.Leads(true),
+                new Amendment.Ready(false),
+                new Amendment.Ready(true),
+                new Amendment.Drained(true),
+                new Amendment.Drained(false),
+                new Amendment.Described(Map.of("zone", "eu-1")),
+                new Amendment.Leads(true))) {
+            assertThat(amend("pod", change).leading().order()).as("%s", change).isEqualTo(LeadEligibility.NEVER);
+        }
+
+        cluster.in(PAYMENTS, agent("a", 1));
+        assertThat(leader()).isEqualTo("a");
+        MembershipState restored = TestCluster.restore(TestCluster.snapshot(cluster.state()));
+        assertThat(Facts.of(restored)).isEqualTo(Facts.of(cluster.state()));
+    }
+
+    @Test
     void orderSurvivesASnapshot() {
         cluster.in(PAYMENTS, agent("a", 1));
         cluster.in(PAYMENTS, agent("b", 1));

@@ -2,13 +2,17 @@ package io.groupmembership.node.access.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.PodSeen.Restart;
 import io.groupmembership.protocol.PodRun;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /** Reads a pod from the API server's JSON. Fields of the wrong type count as missing. */
 final class PodReader {
@@ -41,10 +45,27 @@ final class PodReader {
                         ? OptionalLong.of(
                                 time(metadata.path("deletionTimestamp")).getEpochSecond() - now.getEpochSecond())
                         : OptionalLong.empty(),
-                spec.path("restartPolicy").asText("Always").equals("Always"),
+                restart(spec, containers),
                 containers,
                 text(annotations, PodRun.LEAD_ANNOTATION).equals(Optional.of(PodRun.LEAD_READY)),
-                since(metadata, status).getEpochSecond());
+                since(metadata, status).getEpochSecond(),
+                spec.path("hostNetwork").asBoolean(false)
+                        ? List.of()
+                        : status.path("podIPs").findValuesAsText("ip"));
+    }
+
+    /** A container's own policy overrides the pod's, and a rule of any container may restart all of them. */
+    private static Restart restart(JsonNode spec, List<PodSeen.Container> members) {
+        String usual = spec.path("restartPolicy").asText("Always");
+        Stream<Restart> policies = members.stream()
+                .map(member -> named(spec.path("containers"), member.name()))
+                .map(container -> switch (container.path("restartPolicy").asText(usual)) {
+                    case "Never" -> Restart.NEVER;
+                    case "OnFailure" -> Restart.ON_FAILURE;
+                    default -> Restart.ALWAYS;
+                });
+        Restart least = spec.findValue("restartPolicyRules") == null ? Restart.NEVER : Restart.BY_RULES;
+        return policies.reduce(least, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
     /** Whether the application is still waiting for the sidecar's startup probe to pass. */

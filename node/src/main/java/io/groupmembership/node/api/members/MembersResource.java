@@ -3,8 +3,10 @@ package io.groupmembership.node.api.members;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
+import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.node.monitor.MemberKeys;
 import io.groupmembership.protocol.api.AmendRequest;
@@ -58,12 +60,14 @@ public class MembersResource {
     private final MemberKeys keys;
     private final Amendments amendments;
     private final Leaves leaves;
+    private final PodsWithoutAgent pods;
 
-    MembersResource(Joins joins, MemberKeys keys, Amendments amendments, Leaves leaves) {
+    MembersResource(Joins joins, MemberKeys keys, Amendments amendments, Leaves leaves, PodsWithoutAgent pods) {
         this.joins = joins;
         this.keys = keys;
         this.amendments = amendments;
         this.leaves = leaves;
+        this.pods = pods;
     }
 
     @POST
@@ -129,6 +133,38 @@ public class MembersResource {
                             + joiner.spec().memberId());
         }
         return answer.build();
+    }
+
+    @POST
+    @Path("/pods")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "addPod",
+            summary = "Add a labelled pod that has no sidecar",
+            description = "For the operator. The request has only `memberId` (the pod's name), `address` and `metadata`"
+                    + " with `kubernetes.io/pod-uid`. The node confirms them with the API server, and connects to the"
+                    + " address. The pod becomes a member without an agent that never leads. Needs format level 5.")
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = JoinRequest.class)))
+    @APIResponse(
+            responseCode = "201",
+            description = "The pod is a member",
+            content = @Content(schema = @Schema(implementation = JoinResponse.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "This run of its application was already a member",
+            content = @Content(schema = @Schema(implementation = JoinResponse.class)))
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    @APIResponse(responseCode = "425", ref = "TooEarly")
+    @APIResponse(responseCode = "507", ref = "Full")
+    public CompletionStage<Response> addPod(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
+        Joiner joiner = PodsWithoutAgent.joiner(CollectedBody.json(http, JoinRequest.class));
+        return pods.add(http, group, joiner.spec()).thenApply(result -> joined(group, joiner, result));
     }
 
     @POST

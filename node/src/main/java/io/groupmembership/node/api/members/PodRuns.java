@@ -14,6 +14,7 @@ import io.groupmembership.membership.pod.RunRule;
 import io.groupmembership.membership.pod.RunRule.Fate;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
+import io.groupmembership.node.access.EvictionCauses;
 import io.groupmembership.node.access.Pods;
 import io.groupmembership.node.access.Pods.Look;
 import io.groupmembership.node.access.SelfRule;
@@ -146,7 +147,7 @@ class PodRuns {
         List<CompletableFuture<Verdict>> looks = suspects.stream()
                 .limit(LOOKS_AT_ONCE)
                 .map(one -> pods.look(group.namespace(), one.member().memberId())
-                        .thenApply(look -> new Verdict(group, one.member(), fate(look, one))))
+                        .thenApply(look -> new Verdict(group, one.member(), fate(look, group, one))))
                 .toList();
         return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new)).thenCompose(_ -> {
             looks.stream()
@@ -159,17 +160,22 @@ class PodRuns {
         });
     }
 
-    /** Does nothing about a pod that is being deleted: its sidecar leaves the group after the application has ended. */
-    private static Fate fate(Look look, Suspect one) {
+    /**
+     * Does nothing about a deleted pod that has a sidecar, which leaves the group after the application has ended. A pod
+     * without one leaves when it is gone, because another pod may get its address.
+     */
+    private static Fate fate(Look look, GroupKey group, Suspect one) {
         MemberSpec member = one.member().spec();
+        Fate ofGone = member.isPodWithoutAgent() ? new Fate.Ended(false, "the pod was deleted") : new Fate.Lives();
         return switch (look) {
-            case Look.Seen(PodSeen pod) when pod.deleting() || !PodJoin.isOf(member, pod) -> new Fate.Lives();
+            case Look.Seen(PodSeen pod) when !PodJoin.isOf(member, pod) -> ofGone;
+            case Look.Seen(PodSeen pod) when pod.deleting() -> new Fate.Lives();
             case Look.Seen(PodSeen pod) ->
                 PodRun.ofMember(member.metadata()).isPresent()
-                        ? PodJoin.fate(pod, member)
+                        ? PodJoin.fate(pod, group.name(), member)
                         : RunRule.fateOfTold(
                                 pod, one.told().failed(), one.told().detail());
-            case Look.Gone _ -> new Fate.Lives();
+            case Look.Gone _ -> ofGone;
             // tells the operator not to ask this node again
             case Look.NotAllowed _ -> throw Problems.notFound("no-pods", "this node may not look at pods");
             case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
@@ -181,15 +187,17 @@ class PodRuns {
         List<CompletableFuture<?>> changes = new ArrayList<>();
         for (Verdict verdict : verdicts) {
             Member member = verdict.member();
-            if (verdict.fate() instanceof Fate.Ended(boolean failed, String detail)) {
-                gone.add(target(verdict, failed, detail));
-            } else if (verdict.fate() instanceof Fate.Overtaken(String detail) && member.revocation() == null) {
+            Evidence.Probe finding =
+                    EvictionCauses.finding(nodeId, verdict.fate()).orElseThrow();
+            if (verdict.fate() instanceof Fate.Ended || !member.hasLease()) {
+                gone.add(target(verdict, finding));
+            } else if (member.revocation() == null) {
                 LOG.info(
                         "{}: {} incarnation {} will be removed when its lease expires: {}",
                         verdict.group(),
                         member.memberId(),
                         member.incarnation(),
-                        detail);
+                        finding.result());
                 changes.add(submit(
                         new Command.Revoke(verdict.group(), member.memberId(), OptionalLong.of(member.incarnation()))));
             }
@@ -201,14 +209,19 @@ class PodRuns {
                 .thenApply(_ -> verdicts.size());
     }
 
-    private Command.Target target(Verdict verdict, boolean failed, String detail) {
+    private static Command.Target target(Verdict verdict, Evidence.Probe finding) {
+        LeaveReason reason = switch (verdict.fate()) {
+            case Fate.Ended(boolean failed, String _) -> failed ? LeaveReason.CRASHED : LeaveReason.LEFT;
+            case Fate.Overtaken _ -> LeaveReason.CRASHED;
+            case Fate.Unlabelled _, Fate.Lives _ -> LeaveReason.EVICTED;
+        };
         return new Command.Target(
                 verdict.group(),
                 verdict.member().memberId(),
                 verdict.member().incarnation(),
                 verdict.member().assignmentEpoch(),
-                failed ? LeaveReason.CRASHED : LeaveReason.LEFT,
-                new Evidence(-1, List.of(new Evidence.Probe(nodeId, "kubelet", detail)), Map.of()));
+                reason,
+                new Evidence(-1, List.of(finding), Map.of()));
     }
 
     /** The commands are conditional on the incarnation, so repeating one does nothing. */

@@ -1,6 +1,7 @@
 package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerAddresses;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares a node's address with the Raft configuration on its volume, before Raft starts. The only node of a cluster
- * adopts a new address. Any other node only warns, because the configuration is not its own to change.
+ * adopts a new address. Any other node only warns, because the configuration is not its own to change. A
+ * {@link CopiedVolume} loses its members if its node is the only one, and is refused otherwise.
  *
  * <p>Ratis keeps the first address that it sees for a peer. So a node that is added later must never get a log entry
  * with the old address:
@@ -57,6 +59,12 @@ final class OwnAddress {
         boolean alone = peers.size() == 1
                 && peers.getFirst().peerId().equals(self.peerId())
                 && latest.get().getConfigurationEntry().getOldPeersCount() == 0;
+        Optional<String> origin = otherAddress(self, peers).flatMap(before -> CopiedVolume.origin(before, self));
+        if (!alone && origin.isPresent()) {
+            throw new IdentityException("this volume belongs to a cluster of several nodes in namespace " + origin.get()
+                    + ", which this node would disturb. Delete this cluster with its volumes and Secrets, and create it"
+                    + " again; gm backup and gm restore copy the keys");
+        }
         if (!alone) {
             warnings(self, peers).forEach(LOG::warn);
             return;
@@ -65,7 +73,7 @@ final class OwnAddress {
                 .flatMap(entry -> otherAddress(self, ConfigurationFile.peers(entry)).stream())
                 .findFirst();
         if (old.isPresent()) {
-            adopt(log);
+            adopt(log, origin.isPresent());
             LOG.info(
                     "the only node of this cluster has moved from {} to {}",
                     old.get().address(),
@@ -102,15 +110,21 @@ final class OwnAddress {
         return warnings;
     }
 
-    private void adopt(List<LogSegment> log) throws IOException {
+    private void adopt(List<LogSegment> log, boolean copied) throws IOException {
         StoredLog stored = StoredLog.replay(group, identity.clusterId());
         if (!stored.isWhole()) {
             throw new IOException("the log in " + current + " can't be read to its end");
         }
-        if (stored.lastIndex() >= 0) {
-            SnapshotFile.write(group.resolve("sm"), stored.lastTerm(), stored.lastIndex(), stored.state());
+        long lastIndex = stored.lastIndex();
+        if (copied && stored.state().memberCount() > 0) {
+            lastIndex++;
+            CopiedVolume.removeMembers(
+                    stored.state(), lastIndex, identity.self().nodeId(), System.currentTimeMillis());
         }
-        RaftVolume.writeConfiguration(identity.dataDirectory(), current, List.of(self), stored.lastIndex() + 1);
+        if (lastIndex >= 0) {
+            SnapshotFile.write(group.resolve("sm"), stored.lastTerm(), lastIndex, stored.state());
+        }
+        RaftVolume.writeConfiguration(identity.dataDirectory(), current, List.of(self), lastIndex + 1);
         for (LogSegment segment : log) {
             Files.deleteIfExists(segment.file());
             DurableFile.sync(current);

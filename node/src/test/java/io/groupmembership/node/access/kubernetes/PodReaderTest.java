@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.PodSeen.Restart;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -54,14 +55,15 @@ class PodReaderTest {
                         true,
                         false,
                         OptionalLong.empty(),
-                        true,
+                        Restart.ALWAYS,
                         List.of(new PodSeen.Container(
                                 "app",
                                 Optional.of("containerd://a2"),
                                 "",
                                 List.of(new PodSeen.End("containerd://a1", "OOMKilled", 137, ENDED)))),
                         false,
-                        ENDED));
+                        ENDED,
+                        List.of()));
     }
 
     @Test
@@ -119,5 +121,22 @@ class PodReaderTest {
                 .hasValue(7);
         assertThat(read("metadata: {deletionTimestamp: '2026-01-01T00:00:58Z'}").graceLeftSeconds())
                 .hasValue(-2);
+    }
+
+    @Test
+    void aContainersOwnRestartPolicyOverridesThePods() throws IOException {
+        String own = POD.replace("{name: app}", "{name: app, restartPolicy: Never}");
+        String rule = "{name: logs, restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers}]}";
+
+        assertThat(read(own).restart()).isEqualTo(Restart.NEVER);
+        assertThat(read(own.replace("{name: logs}", rule)).restart()).isEqualTo(Restart.BY_RULES);
+    }
+
+    @Test
+    void aPodOnTheHostsNetworkHasNoAddressOfItsOwn() throws IOException {
+        String status = "status: {podIPs: [{ip: 10.0.0.7}]}";
+
+        assertThat(read(status).addresses()).containsExactly("10.0.0.7");
+        assertThat(read(status + "\nspec: {hostNetwork: true}").addresses()).isEmpty();
     }
 }

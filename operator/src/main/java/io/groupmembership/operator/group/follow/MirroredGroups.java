@@ -206,6 +206,13 @@ public final class MirroredGroups {
         }
     }
 
+    /** The members of a group in join order. */
+    public List<MirroredMember> members(GroupKey key) {
+        List<MirroredMember> all = new ArrayList<>();
+        forEachMember(key, all::add);
+        return all;
+    }
+
     public List<GroupKey> groups() {
         return List.copyOf(groups.keySet());
     }

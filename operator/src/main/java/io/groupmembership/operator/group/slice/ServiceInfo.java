@@ -11,6 +11,7 @@ import java.util.Set;
  * @param externalName whether it is an alias of a DNS name
  * @param publishNotReady whether unready endpoints count as ready
  * @param types its address families
+ * @param preference from its {@code trafficDistribution}
  */
 public record ServiceInfo(
         String namespace,
@@ -23,7 +24,8 @@ public record ServiceInfo(
         boolean publishNotReady,
         boolean beingDeleted,
         List<Port> ports,
-        Set<AddressType> types)
+        Set<AddressType> types,
+        Preference preference)
         implements SlimInformer.Info {
     /**
      * A port.
@@ -47,5 +49,12 @@ public record ServiceInfo(
         public String toString() {
             return namespace + "/" + name;
         }
+    }
+
+    /** Which endpoints a client should prefer. */
+    public enum Preference {
+        NONE,
+        SAME_ZONE,
+        SAME_NODE
     }
 }

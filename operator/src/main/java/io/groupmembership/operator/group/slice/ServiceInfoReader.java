@@ -28,7 +28,12 @@ public final class ServiceInfoReader {
                 Boolean.TRUE.equals(spec.getPublishNotReadyAddresses()),
                 metadata.getDeletionTimestamp() != null,
                 spec.getPorts().stream().map(ServiceInfoReader::port).toList(),
-                types(spec));
+                types(spec),
+                switch (text(spec.getTrafficDistribution())) {
+                    case "PreferClose", "PreferSameZone" -> ServiceInfo.Preference.SAME_ZONE;
+                    case "PreferSameNode" -> ServiceInfo.Preference.SAME_NODE;
+                    default -> ServiceInfo.Preference.NONE;
+                });
     }
 
     private static ServiceInfo.Port port(ServicePort port) {

@@ -8,7 +8,7 @@ import java.util.UUID;
  *
  * @param podUid empty if somebody else has changed the slice
  * @param ready serving and not terminating: it can get traffic
- * @param serving whether the application is ready
+ * @param serving whether the application is ready, and not drained: some proxies look only at this
  */
 public record SliceEndpoint(
         Optional<UUID> podUid,
@@ -19,4 +19,10 @@ public record SliceEndpoint(
         boolean terminating,
         String nodeName,
         String zone,
-        String hostname) {}
+        String hostname,
+        Hints hints) {
+    /** The zone and the machine whose clients should prefer this endpoint. */
+    public record Hints(String zone, String nodeName) {
+        public static final Hints NONE = new Hints("", "");
+    }
+}

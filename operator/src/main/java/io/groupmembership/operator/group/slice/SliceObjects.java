@@ -7,11 +7,15 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointHints;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
+import io.fabric8.kubernetes.api.model.discovery.v1.ForZone;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.group.slice.SliceEndpoint.Hints;
 import io.groupmembership.operator.group.slice.SliceSet.SlicePort;
 import io.groupmembership.operator.injection.MemberPod;
 import java.util.HashMap;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts slices to and from Kubernetes objects; a round trip changes nothing. */
@@ -91,7 +96,24 @@ public final class SliceObjects {
                 .withNodeName(orNull(endpoint.nodeName()))
                 .withZone(orNull(endpoint.zone()))
                 .withHostname(orNull(endpoint.hostname()))
+                .withHints(hints(endpoint.hints()))
                 .build();
+    }
+
+    private static @Nullable EndpointHints hints(Hints hints) {
+        return hints.equals(Hints.NONE)
+                ? null
+                : new EndpointHints(
+                        hints.nodeName().isEmpty() ? List.of() : List.of(new ForNode(hints.nodeName())),
+                        hints.zone().isEmpty() ? List.of() : List.of(new ForZone(hints.zone())));
+    }
+
+    private static Hints readHints(@Nullable EndpointHints hints) {
+        return hints == null
+                ? Hints.NONE
+                : new Hints(
+                        hints.getForZones().stream().map(ForZone::getName).collect(Collectors.joining(",")),
+                        hints.getForNodes().stream().map(ForNode::getName).collect(Collectors.joining(",")));
     }
 
     public static SliceInfo read(EndpointSlice slice) {
@@ -138,7 +160,8 @@ public final class SliceObjects {
                 Boolean.TRUE.equals(conditions.getTerminating()),
                 text(endpoint.getNodeName()).intern(),
                 text(endpoint.getZone()).intern(),
-                text(endpoint.getHostname()));
+                text(endpoint.getHostname()),
+                readHints(endpoint.getHints()));
     }
 
     private static Optional<UUID> uid(String text) {

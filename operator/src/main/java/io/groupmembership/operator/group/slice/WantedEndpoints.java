@@ -2,6 +2,7 @@ package io.groupmembership.operator.group.slice;
 
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.group.slice.SliceEndpoint.Hints;
 import io.groupmembership.operator.group.slice.SliceSet.SlicePort;
 import io.groupmembership.operator.pod.PodInfo;
 import java.util.ArrayList;
@@ -40,14 +41,13 @@ public final class WantedEndpoints {
             if (pod.isPresent()) {
                 List<SlicePort> ports = ports(service, pod.get());
                 List<SlicePort> same = shared.computeIfAbsent(ports, first -> first);
-                boolean serving = pod.get().ready() && runsCommand(pod.get(), member, leader);
+                boolean serving =
+                        pod.get().ready() && !isDrained(pod.get(), member) && runsCommand(pod.get(), member, leader);
                 for (AddressType type : service.types()) {
                     address(pod.get(), type)
                             .ifPresent(address -> wanted.computeIfAbsent(
                                             new SliceSet(type, same), set -> new LinkedHashMap<>())
-                                    .put(
-                                            pod.get().uid(),
-                                            endpoint(service, pod.get(), address, serving, member.isDrained())));
+                                    .put(pod.get().uid(), endpoint(service, pod.get(), address, serving)));
                 }
             }
         }
@@ -67,14 +67,18 @@ public final class WantedEndpoints {
                 || !before.zone().equals(after.zone());
     }
 
-    private static boolean isMember(PodInfo pod, GroupKey group, MirroredMember member) {
+    static boolean isDrained(PodInfo pod, MirroredMember member) {
+        return pod.drained() || member.isDrained();
+    }
+
+    static boolean isMember(PodInfo pod, GroupKey group, MirroredMember member) {
         return pod.namespace().equals(group.namespace())
                 && pod.group().equals(group.name())
                 && pod.name().equals(member.memberId())
                 && !pod.hasEnded();
     }
 
-    private static boolean runsCommand(PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
+    static boolean runsCommand(PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
         boolean leads =
                 leader.filter(one -> one.incarnation() == member.incarnation()).isPresent();
         return !pod.lead().runsCommand()
@@ -100,17 +104,21 @@ public final class WantedEndpoints {
         return pod.ips().stream().filter(ip -> AddressType.of(ip) == type).findFirst();
     }
 
-    private static SliceEndpoint endpoint(
-            ServiceInfo service, PodInfo pod, String address, boolean serving, boolean drained) {
+    private static SliceEndpoint endpoint(ServiceInfo service, PodInfo pod, String address, boolean serving) {
         return new SliceEndpoint(
                 Optional.of(pod.uid()),
                 pod.name(),
                 address,
-                service.publishNotReady() || (serving && !pod.terminating() && !drained && !pod.drained()),
+                service.publishNotReady() || (serving && !pod.terminating()),
                 serving,
                 pod.terminating(),
                 pod.nodeName(),
                 pod.zone(),
-                pod.subdomain().equals(service.name()) ? pod.hostname() : "");
+                pod.subdomain().equals(service.name()) ? pod.hostname() : "",
+                switch (service.preference()) {
+                    case NONE -> Hints.NONE;
+                    case SAME_ZONE -> new Hints(pod.zone(), "");
+                    case SAME_NODE -> new Hints(pod.zone(), pod.nodeName());
+                });
     }
 }

@@ -1,6 +1,7 @@
 package io.groupmembership.operator.group.slice;
 
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
@@ -64,7 +65,7 @@ final class MemberPods {
                 "",
                 "",
                 Optional.empty(),
-                true,
+                new WayIn.Sidecar("orders"),
                 List.of("app"),
                 List.of(new ContainerInfo(
                         "app",
@@ -79,6 +80,7 @@ final class MemberPods {
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -98,12 +100,13 @@ final class MemberPods {
                 pod.hostname(),
                 pod.subdomain(),
                 pod.cluster(),
-                pod.injected(),
+                pod.wayIn(),
                 pod.memberContainers(),
                 pod.containers(),
                 pod.leadsWhenReady(),
                 pod.drained(),
                 pod.lead(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -123,12 +126,13 @@ final class MemberPods {
                 hostname,
                 subdomain,
                 pod.cluster(),
-                pod.injected(),
+                pod.wayIn(),
                 pod.memberContainers(),
                 pod.containers(),
                 pod.leadsWhenReady(),
                 pod.drained(),
                 pod.lead(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -26,7 +26,8 @@ final class SliceObjectsTest {
             false,
             false,
             List.of(),
-            EnumSet.allOf(AddressType.class));
+            EnumSet.allOf(AddressType.class),
+            ServiceInfo.Preference.NONE);
 
     private static final SliceInfo SLICE = new SliceInfo(
             "shop",
@@ -42,9 +43,27 @@ final class SliceObjectsTest {
                             new SlicePort("", "UDP", Optional.of(53), Optional.empty()))),
             List.of(
                     new SliceEndpoint(
-                            Optional.of(new UUID(1, 2)), "orders-0", "fd00::1", true, true, false, "n", "z", "h"),
+                            Optional.of(new UUID(1, 2)),
+                            "orders-0",
+                            "fd00::1",
+                            true,
+                            true,
+                            false,
+                            "n",
+                            "z",
+                            "h",
+                            new SliceEndpoint.Hints("z", "n")),
                     new SliceEndpoint(
-                            Optional.of(new UUID(1, 3)), "orders-1", "fd00::2", false, true, true, "", "", "")));
+                            Optional.of(new UUID(1, 3)),
+                            "orders-1",
+                            "fd00::2",
+                            false,
+                            true,
+                            true,
+                            "",
+                            "",
+                            "",
+                            SliceEndpoint.Hints.NONE)));
 
     @Test
     void aSliceRoundTrips() {
@@ -80,6 +99,7 @@ final class SliceObjectsTest {
                 .endMetadata()
                 .withNewSpec()
                 .withClusterIP("None")
+                .withTrafficDistribution("PreferClose")
                 .withIpFamilies("IPv6")
                 .withPublishNotReadyAddresses(true)
                 .addNewPort()
@@ -103,6 +123,7 @@ final class SliceObjectsTest {
         ServiceInfo view = ServiceInfoReader.read(service);
 
         assertThat(view.headless()).isTrue();
+        assertThat(view.preference()).isEqualTo(ServiceInfo.Preference.SAME_ZONE);
         assertThat(view.hasSelector()).isFalse();
         assertThat(view.publishNotReady()).isTrue();
         assertThat(view.types()).containsExactly(AddressType.IPV6);

@@ -235,7 +235,18 @@ final class SlicePlanTest {
         settle();
         String old = slices.firstEntry().getKey();
         service = new ServiceInfo(
-                "shop", "orders", "9", "svc-2", false, false, false, false, false, service.ports(), service.types());
+                "shop",
+                "orders",
+                "9",
+                "svc-2",
+                false,
+                false,
+                false,
+                false,
+                false,
+                service.ports(),
+                service.types(),
+                ServiceInfo.Preference.NONE);
 
         assertThat(settle())
                 .extracting(change -> change.getClass().getSimpleName())
@@ -248,7 +259,8 @@ final class SlicePlanTest {
         givenPods(0, 2);
         settle();
         SliceInfo slice = slices.firstEntry().getValue();
-        SliceEndpoint foreign = new SliceEndpoint(Optional.empty(), "", "10.9.9.9", true, true, false, "", "", "");
+        SliceEndpoint foreign = new SliceEndpoint(
+                Optional.empty(), "", "10.9.9.9", true, true, false, "", "", "", SliceEndpoint.Hints.NONE);
         List<SliceEndpoint> endpoints = new ArrayList<>(slice.endpoints());
         endpoints.add(foreign);
         endpoints.add(slice.endpoints().getFirst());

@@ -11,7 +11,18 @@ final class TestServices {
 
     static ServiceInfo service(Set<AddressType> types, ServiceInfo.Port... ports) {
         return new ServiceInfo(
-                "shop", "orders", "1", "svc-1", false, false, false, false, false, List.of(ports), types);
+                "shop",
+                "orders",
+                "1",
+                "svc-1",
+                false,
+                false,
+                false,
+                false,
+                false,
+                List.of(ports),
+                types,
+                ServiceInfo.Preference.NONE);
     }
 
     static ServiceInfo ipv4(ServiceInfo.Port... ports) {

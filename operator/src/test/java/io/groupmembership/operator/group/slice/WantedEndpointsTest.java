@@ -56,7 +56,8 @@ final class WantedEndpointsTest {
                         false,
                         "worker-0",
                         "zone-a",
-                        ""));
+                        "",
+                        SliceEndpoint.Hints.NONE));
     }
 
     @Test
@@ -80,7 +81,18 @@ final class WantedEndpointsTest {
     void aServiceMayAskForWhatIsNotReady() {
         pods.add(MemberPods.with(MemberPods.pod(0, 80), false, false, "Running"));
         ServiceInfo service = new ServiceInfo(
-                "shop", "orders", "1", "u", false, false, true, true, false, List.of(), EnumSet.of(AddressType.IPV4));
+                "shop",
+                "orders",
+                "1",
+                "u",
+                false,
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                EnumSet.of(AddressType.IPV4),
+                ServiceInfo.Preference.NONE);
 
         assertThat(only(service).ready()).isTrue();
         assertThat(only(service).serving()).isFalse();
@@ -178,5 +190,18 @@ final class WantedEndpointsTest {
                 .isTrue();
         assertThat(WantedEndpoints.differ(pod, MemberPods.with(pod, true, false, "Failed")))
                 .isTrue();
+    }
+
+    @Test
+    void aDrainedMemberDoesNotServe() {
+        PodInfo pod = pods.add(0);
+        MirroredMember drained = new MirroredMember(
+                pod.name(), 1, Optional.of(pod.uid()), 0, new MirroredMember.LeadStatus(true, true, 0));
+
+        var wanted = WantedEndpoints.of(ipv4(), ORDERS, List.of(drained), Optional.empty(), pods::byUid);
+
+        assertThat(wanted.firstEntry().getValue().values())
+                .singleElement()
+                .matches(endpoint -> !endpoint.ready() && !endpoint.serving());
     }
 }

@@ -104,7 +104,7 @@ class FirstStepsIT {
 
         namespace.kubectl("label", "pod", "plain", "groupmembership.io/group=payments");
         namespace.await(
-                "an event says that the label came too late",
+                "an event says that it has no port to be checked at",
                 () -> namespace.kubectl("describe", "pod", "plain").contains("NotInjected"));
     }
 
@@ -162,7 +162,7 @@ class FirstStepsIT {
                 "an event of the group says why",
                 () -> notes("payments").stream()
                         .anyMatch(note -> note.contains(name + " (incarnation " + before + ")")
-                                && (note.contains("its containers had ended") || note.contains("evicted"))));
+                                && (note.contains("its containers had ended") || note.contains("was restarted"))));
         awaitLaterIncarnation(name, before);
     }
 

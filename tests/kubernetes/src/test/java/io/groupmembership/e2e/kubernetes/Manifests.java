@@ -133,4 +133,28 @@ final class Manifests {
                           command: [sh, -c, "sleep 5"]
                 """.formatted(name, group);
     }
+
+    /** Pods that answer on port 8080, and are ready until the file /dev/shm/unready exists. */
+    static String servers(String name, String group, int replicas) {
+        return deployment(name, group, replicas)
+                .replace("sleep infinity &", "httpd -f -p 8080 &")
+                .replace(
+                        "ports: [{containerPort: 8080}]",
+                        "ports: [{containerPort: 8080}]\n          securityContext: " + RESTRICTED
+                                + "\n          readinessProbe: {periodSeconds: 2, timeoutSeconds: 20, failureThreshold: 1,"
+                                + " exec: {command: [test, '!', -e, /dev/shm/unready]}}");
+    }
+
+    /** A pod without a label that answers on port 8080. */
+    static String plainServer(String name) {
+        return plainPod(name)
+                .replace(
+                        "command: [sleep, \"3600\"]",
+                        "command: [sh, -c, 'httpd -f -p 8080; exit 1']\n      ports: [{containerPort: 8080}]");
+    }
+
+    /** As {@link #groupWithService}, but it names no cluster. */
+    static String groupWithService(String group) {
+        return groupWithService(group, "none").replace("clusterRef: {name: none}, ", "");
+    }
 }

@@ -15,9 +15,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -105,6 +108,54 @@ final class Namespace implements AutoCloseable {
             return now != null
                     && now.getStatus().members() != null
                     && now.getStatus().members() == members;
+        });
+    }
+
+    /** Missing if there is no such Group. */
+    JsonNode group(String group) {
+        Group now = client().resources(Group.class)
+                .inNamespace(name)
+                .withName(group)
+                .get();
+        return now == null
+                ? MissingNode.getInstance()
+                : client().getKubernetesSerialization().convertValue(now, JsonNode.class);
+    }
+
+    /** Waits until a Group's condition, written as "True Reason: message", matches; then prints it. */
+    void awaitCondition(String group, String type, String pattern) {
+        awaitText(
+                type + " of " + group,
+                pattern,
+                () -> group(group)
+                        .at("/status/conditions")
+                        .valueStream()
+                        .filter(one -> one.path("type").asText().equals(type))
+                        .map(one -> one.path("status").asText() + " "
+                                + one.path("reason").asText() + ": "
+                                + one.path("message").asText()));
+    }
+
+    /** Waits for such an event of the operator about a pod or Group; then prints it. */
+    void awaitEvent(String object, String pattern) {
+        awaitText("event of " + object, pattern, () -> events().filter(event -> event.startsWith(object + " ")));
+    }
+
+    /** The operator's events about pods and Groups, as "object Type Reason: note". */
+    Stream<String> events() {
+        return client().events().v1().events().inNamespace(name).list().getItems().stream()
+                .filter(event -> "operator.groupmembership.io".equals(event.getReportingController())
+                        && Set.of("Pod", "Group").contains(event.getRegarding().getKind()))
+                .map(event -> event.getRegarding().getName() + " " + event.getType() + " " + event.getReason() + ": "
+                        + event.getNote());
+    }
+
+    private void awaitText(String what, String pattern, Supplier<Stream<String>> texts) {
+        await(what + " matches " + pattern, () -> {
+            Optional<String> found =
+                    texts.get().filter(Pattern.compile(pattern).asPredicate()).findFirst();
+            found.ifPresent(text -> System.out.println(what + ": " + text));
+            return found.isPresent();
         });
     }
 

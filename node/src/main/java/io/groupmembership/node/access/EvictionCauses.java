@@ -1,0 +1,106 @@
+package io.groupmembership.node.access;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.Evidence.Probe;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.pod.PodJoin;
+import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.RunRule.Fate;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.access.Pods.Look;
+import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.protocol.PodRun;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds out why a pod's membership was revoked, for the record of its removal. A revocation in the log has no cause, so
+ * the leader looks at the pod while the lease runs out. If the leader changes meanwhile, the record names no cause.
+ */
+public final class EvictionCauses implements StateListener {
+    private static final String POD = "pod";
+
+    private final String nodeId;
+    private final Pods pods;
+    private final BooleanSupplier leads;
+
+    /** By incarnation, until the member is gone. */
+    private final Map<Long, Optional<Probe>> causes = new ConcurrentHashMap<>();
+
+    /** @param leads whether this node leads the cluster */
+    public EvictionCauses(String nodeId, Pods pods, BooleanSupplier leads) {
+        this.nodeId = nodeId;
+        this.pods = pods;
+        this.leads = leads;
+    }
+
+    /** A pod's fate as it appears in the record of a removal; empty if the member lives on. */
+    public static Optional<Probe> finding(String nodeId, Fate fate) {
+        return switch (fate) {
+            case Fate.Lives _ -> Optional.empty();
+            case Fate.Ended(boolean _, String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
+            case Fate.Overtaken(String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
+            case Fate.Unlabelled _ -> Optional.of(new Probe(nodeId, POD, "its pod lost the label of the group"));
+        };
+    }
+
+    @Override
+    public void revoked(GroupKey group, Member member) {
+        if (PodRun.ofMember(member.spec().metadata()).isEmpty()
+                || causes.putIfAbsent(member.incarnation(), Optional.empty()) != null) {
+            return;
+        }
+        // not on this thread, which applies the log
+        Thread.ofVirtual().name("gm-eviction-cause").start(() -> {
+            if (leads.getAsBoolean()) {
+                Look look = pods.look(group.namespace(), member.memberId()).join();
+                causes.replace(member.incarnation(), cause(look, group, member.spec()));
+            }
+        });
+    }
+
+    private Optional<Probe> cause(Look look, GroupKey group, MemberSpec member) {
+        return switch (look) {
+            case Look.Seen(PodSeen pod)
+            when PodJoin.isOf(member, pod) && !pod.deleting() ->
+                finding(nodeId, PodJoin.fate(pod, group.name(), member));
+            case Look.Seen _, Look.Gone _ -> Optional.of(new Probe(nodeId, POD, "its pod was deleted"));
+            case Look.NotAllowed _, Look.Unanswered _ -> Optional.empty();
+        };
+    }
+
+    @Override
+    public void gone(GroupKey group, Member member) {
+        causes.remove(member.incarnation());
+    }
+
+    @Override
+    public void replaced(MembershipState state) {
+        causes.clear();
+    }
+
+    /** The same removal, with the cause as its first evidence if it is known. */
+    public Command.Target explained(Command.Target target) {
+        Optional<Probe> cause = causes.getOrDefault(target.incarnation(), Optional.empty());
+        if (cause.isEmpty()) {
+            return target;
+        }
+        Evidence evidence = target.evidence();
+        List<Probe> probes =
+                Stream.concat(cause.stream(), evidence.probes().stream()).toList();
+        return new Command.Target(
+                target.group(),
+                target.memberId(),
+                target.incarnation(),
+                target.assignmentEpoch(),
+                target.reason(),
+                new Evidence(evidence.lastAckMillisAgo(), probes, evidence.monitorHealth()));
+    }
+}

@@ -1,0 +1,157 @@
+package io.groupmembership.node.api.members;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Joiner;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.pod.PodJoin;
+import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.RunRule;
+import io.groupmembership.membership.pod.RunRule.Admission;
+import io.groupmembership.node.access.AccessControl;
+import io.groupmembership.node.access.AccessControl.AccessDecision;
+import io.groupmembership.node.access.Pods;
+import io.groupmembership.node.access.Pods.Look;
+import io.groupmembership.node.access.SelfRule;
+import io.groupmembership.node.api.state.Writes;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.api.JoinRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+
+/**
+ * Adds a pod that got its label too late for a sidecar. It becomes a member without an agent that never leads.
+ *
+ * <ol>
+ *   <li>Its namespace must be allowed.
+ *   <li>The API server must confirm its uid, its label, its address, and that its application runs. This replaces the
+ *       check of {@code gm.probe-networks}.
+ *   <li>Its port must accept a connection. Otherwise it would be removed and added again and again.
+ * </ol>
+ */
+@Singleton
+class PodsWithoutAgent {
+    private static final int CONNECT_MILLIS = 2_000;
+    private static final int MAX_CONNECTS = 32;
+
+    private final Executor threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("gm-pod-port-", 0).factory());
+    private final Semaphore connects = new Semaphore(MAX_CONNECTS);
+    private final AccessControl control;
+    private final Pods pods;
+    private final Writes writes;
+
+    PodsWithoutAgent(AccessControl control, Pods pods, Writes writes) {
+        this.control = control;
+        this.pods = pods;
+        this.writes = writes;
+    }
+
+    /** Throws a problem that names the first invalid field. */
+    static Joiner joiner(JoinRequest request) {
+        Joiner joiner = JoinValidation.joiner(request);
+        MemberSpec spec = joiner.spec();
+        refuseIf(spec.mode() != HeartbeatMode.TCP, "heartbeat");
+        refuseIf(request.heartbeatAddress() != null, "heartbeatAddress");
+        refuseIf(request.instance() != null, "instance");
+        refuseIf(request.replaces() != null, "replaces");
+        refuseIf(request.keep() != null, "keep");
+        refuseIf(request.ready() != null, "ready");
+        if (!spec.metadata().containsKey(PodRun.POD_UID)) {
+            throw Problems.invalidField("metadata." + PodRun.POD_UID, "is required");
+        }
+        return joiner;
+    }
+
+    private static void refuseIf(boolean given, String field) {
+        if (given) {
+            throw Problems.invalidField(field, "must be absent for a pod without a sidecar");
+        }
+    }
+
+    /** Completes with the result of the join, or fails with a problem. */
+    CompletableFuture<Result> add(RoutingContext http, GroupKey group, MemberSpec asked) {
+        return checkNamespace(group.namespace())
+                .thenCompose(_ -> pods.look(group.namespace(), asked.memberId()))
+                .thenApply(look -> confirmed(look, group, asked))
+                .thenApplyAsync(this::reached, threads)
+                .thenCompose(spec -> writes.propose(
+                        http,
+                        List.of(group.namespace(), group.name(), "pods"),
+                        digest -> digest.add(asked.memberId())
+                                .add(asked.address())
+                                .add(asked.metadata()),
+                        new Command.Join(group, List.of(new Joiner(spec, OptionalLong.empty())))))
+                .thenApply(result -> ((Result.Joins) result).results().getFirst());
+    }
+
+    private CompletableFuture<Void> checkNamespace(String namespace) {
+        if (control.isOpen()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return control.authority().orElseThrow().decideOn(namespace).thenAccept(decision -> {
+            switch (decision) {
+                case AccessDecision.Allow _ -> {}
+                case AccessDecision.Deny(String reason) -> throw Problems.forbidden(reason);
+                case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
+            }
+        });
+    }
+
+    private static MemberSpec confirmed(Look look, GroupKey group, MemberSpec asked) {
+        PodSeen pod = switch (look) {
+            case Look.Seen(PodSeen seen) when PodJoin.isOf(asked, seen) -> seen;
+            case Look.Seen _, Look.Gone _ -> throw Problems.notFound("unknown-pod", "no pod has this name and uid");
+            case Look.NotAllowed _ -> throw Problems.notFound("no-pods", "this node may not look at pods");
+            case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
+        };
+        Set<InetAddress> own =
+                pod.addresses().stream().map(InetAddress::ofLiteral).collect(Collectors.toSet());
+        if (SelfRule.addressProblem("address", JoinNetworks.host(asked.address()), own)
+                .isPresent()) {
+            throw Problems.invalidField("address", "must be an IP address of the pod itself, not of its machine");
+        }
+        Map<String, String> metadata = new TreeMap<>(asked.metadata());
+        switch (RunRule.withoutAgent(pod, group.name())) {
+            case Admission.Runs(String run) -> metadata.put(PodRun.METADATA, run);
+            case Admission.NotYet(String why, int seconds) -> throw Problems.tooEarly(why, seconds);
+            case Admission.Unbound _ -> throw new IllegalStateException("only a pod with a sidecar is unbound");
+        }
+        return asked.withMetadata(metadata).asPodWithoutAgent();
+    }
+
+    private MemberSpec reached(MemberSpec spec) {
+        if (!connects.tryAcquire()) {
+            throw Problems.overloaded("too many ports of pods are being checked");
+        }
+        HostPort place = JoinNetworks.place(spec.address());
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(place.host()), place.port()), CONNECT_MILLIS);
+            return spec;
+        } catch (IOException e) {
+            throw Problems.tooEarly(
+                    "the nodes can't connect to its port " + place.port() + ": " + e.getMessage(),
+                    PodJoin.SOON_SECONDS);
+        } finally {
+            connects.release();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.groupmembership.operator.group;
+
+import io.groupmembership.operator.group.follow.GroupKey;
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.pod.PodDirectory;
+import io.groupmembership.operator.pod.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Decides when a group's object may be created. Helm and Velero don't overwrite an object that exists, so the operator
+ * waits while the user's own may still come, and creates none for an application that is being uninstalled.
+ */
+final class GroupCreation {
+    /** Time for the pods of an uninstalled chart to be deleted too, or for the user to create the object. */
+    static final Duration AFTER_DELETION = Duration.ofSeconds(30);
+
+    /** A restore creates pods before custom resources. */
+    static final Duration AFTER_RESTORE = Duration.ofMinutes(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
+
+    private final PodDirectory pods;
+    private final Map<GroupKey, Instant> blockedUntil = new ConcurrentHashMap<>();
+
+    GroupCreation(PodDirectory pods) {
+        this.pods = pods;
+    }
+
+    void deleted(GroupKey group, Instant now) {
+        blockedUntil.values().removeIf(now::isAfter);
+        blockedUntil.put(group, now.plus(AFTER_DELETION));
+    }
+
+    /** Returns {@code now} if the object may be created, and otherwise when to ask again. */
+    Instant earliest(GroupKey group, List<MirroredMember> members, Instant now) {
+        if (members.stream().allMatch(this::isLeaving)) {
+            return now.plus(LOOK_AGAIN);
+        }
+        Stream<Instant> restores = members.stream()
+                .flatMap(member -> pod(member).flatMap(PodInfo::restoredAt).stream())
+                .map(at -> at.plus(AFTER_RESTORE));
+        return Stream.concat(restores, Stream.of(now, blockedUntil.getOrDefault(group, now)))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** Only a member with a run must have a labelled pod. */
+    private boolean isLeaving(MirroredMember member) {
+        return pod(member).map(PodInfo::terminating).orElse(member.run() != 0);
+    }
+
+    private Optional<PodInfo> pod(MirroredMember member) {
+        return member.podUid().flatMap(pods::byUid);
+    }
+}

@@ -1,0 +1,48 @@
+package io.groupmembership.operator.injection;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A pod that is created with its sidecar in place, for a cluster of its own namespace. A restore creates pods before
+ * custom resources, so that cluster may not exist yet. And if the namespace has another name now, the sidecar must
+ * follow.
+ *
+ * @param former the cluster that the sidecar was set up for, if that is in another namespace
+ * @param warnings shown to the user who creates the pod
+ */
+public record RestoredPod(ClusterKey cluster, Optional<ClusterKey> former, List<String> warnings) {
+    private static final Pattern SERVER = Pattern.compile("https?://([a-z0-9-]+)\\.([a-z0-9-]+)\\.svc:[0-9]+");
+
+    /** Empty if the pod can stay as it is, and its cluster accepts it. */
+    static Optional<RestoredPod> of(Pod pod, PodNamespace namespace, List<GroupMembershipCluster> clusters)
+            throws RefusedException {
+        Optional<ClusterKey> own = MemberPod.cluster(pod, namespace.name())
+                .filter(key -> key.namespace().equals(namespace.name()));
+        boolean awaited =
+                own.isPresent() && clusters.stream().map(ClusterKey::of).noneMatch(own.get()::equals);
+        if (!awaited) {
+            ClusterChoice.of(MemberOptions.cluster(pod), namespace, clusters);
+        }
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterKey cluster = own.get();
+        Optional<ClusterKey> former = MemberPod.sidecarSetting(pod, MemberPod.SERVER_VARIABLE)
+                .map(SERVER::matcher)
+                .filter(Matcher::matches)
+                .map(url -> new ClusterKey(url.group(2), url.group(1)))
+                .filter(key -> key.name().equals(cluster.name()) && !key.equals(cluster));
+        List<String> warnings = awaited
+                ? List.of("GroupMembershipCluster " + cluster + " does not exist: the pod waits for it")
+                : List.of();
+        return awaited || former.isPresent()
+                ? Optional.of(new RestoredPod(cluster, former, warnings))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,87 @@
+package io.groupmembership.operator.injection;
+
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** How a labelled pod becomes a member. Only a pod that had the label when it was created has a sidecar. */
+public sealed interface WayIn {
+    /** @param group the one that the sidecar joins, whatever the label says now */
+    record Sidecar(String group) implements WayIn {}
+
+    /**
+     * The operator adds it as a member without an agent.
+     *
+     * @param port the nodes check it
+     * @param cluster as written in the annotation
+     */
+    record Operator(int port, Map<String, String> metadata, Optional<String> cluster) implements WayIn {
+        /** Chooses the cluster as the webhook would. */
+        public Choice choose(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
+            try {
+                return new Chosen(ClusterKey.of(ClusterChoice.of(cluster, namespace, clusters)));
+            } catch (RefusedException e) {
+                return new None(e.refusal().message());
+            }
+        }
+    }
+
+    /** @param why a phrase */
+    record None(String why) implements WayIn, Choice {}
+
+    /** The result of choosing a cluster. */
+    sealed interface Choice {}
+
+    record Chosen(ClusterKey cluster) implements Choice {}
+
+    static WayIn of(Pod pod) {
+        String group = MemberPod.group(pod).orElse("");
+        if (MemberPod.sidecar(pod).isPresent()) {
+            return new Sidecar(MemberPod.sidecarSetting(pod, MemberPod.GROUP_VARIABLE)
+                    .orElse(group)
+                    .intern());
+        }
+        Optional<String> exemption =
+                PodRules.exemption(pod, String.valueOf(pod.getMetadata().getNamespace()));
+        if (exemption.isPresent()) {
+            return new None("injection is switched off: " + exemption.get());
+        }
+        if (Boolean.TRUE.equals(MemberPod.spec(pod).getHostNetwork())) {
+            return new None("it uses the host's network, and the nodes connect only to a pod's own address");
+        }
+        try {
+            PodRules.checkGroup(group);
+            MemberOptions options = MemberOptions.read(pod);
+            return port(pod, options)
+                    .<WayIn>map(port -> new Operator(port, entries(options.metadata()), options.cluster()))
+                    .orElseGet(() -> new None("it has no TCP port that the nodes could check: name one in the"
+                            + " annotation " + MemberPod.PORT_ANNOTATION));
+        } catch (RefusedException e) {
+            return new None(e.refusal().message());
+        }
+    }
+
+    private static Optional<Integer> port(Pod pod, MemberOptions options) {
+        if (MemberPod.annotations(pod).containsKey(MemberPod.PORT_ANNOTATION)) {
+            return Optional.of(options.applicationPort());
+        }
+        return MemberPod.members(pod).stream()
+                .flatMap(container -> MemberPod.orEmpty(container.getPorts()).stream())
+                .filter(port -> port.getProtocol() == null || port.getProtocol().equals("TCP"))
+                .findFirst()
+                .map(ContainerPort::getContainerPort);
+    }
+
+    private static Map<String, String> entries(String metadata) {
+        return Arrays.stream(metadata.split(",", -1))
+                .filter(entry -> !entry.isEmpty())
+                .map(entry -> entry.split("=", 2))
+                .collect(Collectors.toUnmodifiableMap(entry -> entry[0], entry -> entry[1]));
+    }
+}
