@@ -56,10 +56,10 @@
         <configuration>
           <formats>
             <format>
-              <includes><include>helm/*/Chart.yaml</include><include>kustomize/base/*.yaml</include></includes>
+              <includes><include>helm/*/Chart.yaml</include><include>kustomize/base/*.yaml</include><include>samples/backups.yaml</include></includes>
               <replaceRegex>
                 <name>version</name>
-                <searchRegex>(?m)(^version: |^appVersion: |newTag: |groupmembership/operator:)\S+$</searchRegex>
+                <searchRegex>(?m)(^version: |^appVersion: |newTag: |groupmembership/(?:operator|cli):)\S+$</searchRegex>
                 <replacement>$1${project.version}</replacement>
               </replaceRegex>
             </format>
@@ -117,6 +117,18 @@
               <outputPaths><tar>${images}/sidecar.tar</tar></outputPaths>
             </configuration>
           </execution>
+          <execution>
+            <id>cli</id><phase>package</phase><goals><goal>buildTar</goal></goals>
+            <configuration>
+              <from><image>tar://${images}/cli-base.tar</image><platforms><platform><architecture>${image.architecture}</architecture><os>linux</os></platform></platforms></from>
+              <to><image>${image.prefix}groupmembership/cli:${project.version}</image></to>
+              <extraDirectories><paths>
+                <path><from>${images}/cli</from><includes><include>app/lib/**</include></includes><excludes><exclude>app/lib/groupmembership-*</exclude></excludes></path>
+                <path><from>${images}/cli</from><includes><include>app/*.jar</include><include>app/jvm.args</include><include>app/lib/groupmembership-*</include></includes></path>
+              </paths></extraDirectories>
+              <outputPaths><tar>${images}/cli.tar</tar></outputPaths>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -161,6 +173,7 @@
               <execution><id>node</id><goals><goal>build</goal></goals></execution>
               <execution><id>operator</id><goals><goal>build</goal></goals></execution>
               <execution><id>sidecar</id><goals><goal>build</goal></goals></execution>
+              <execution><id>cli</id><goals><goal>build</goal></goals></execution>
             </executions>
           </plugin>
         </plugins>

@@ -10,8 +10,10 @@ spec:
     matchLabels: {app.kubernetes.io/name: groupmembership-node, groupmembership.io/cluster: demo}
   policyTypes: [Ingress, Egress]
   ingress:
-    # the HTTP API: for members in any namespace, and the operator. Add other clients, such as Prometheus
+    # the HTTP API: for members in any namespace, the operator, and backups. Add other clients, such as Prometheus
     - from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: groupmembership-backup}
         - namespaceSelector: {}
           podSelector:
             matchExpressions:

@@ -5,6 +5,11 @@ image:
   registry: ""
   # The tag of all three images. Empty: the chart's appVersion.
   tag: ""
+  # Whole references, instead of registry and tag: for a digest, as in registry.example.com/gm-node@sha256:..., or for
+  # another name.
+  operator: ""
+  node: ""
+  sidecar: ""
   pullPolicy: IfNotPresent
   # Pull secrets of the operator and the webhook. For nodes and sidecars, set them in the spec of each cluster.
   pullSecrets: []
@@ -14,6 +19,8 @@ watchNamespaces: []
 
 operator:
   replicas: 2
+  # More environment variables, as in a container: [{name: GM_CERTIFICATE_LIFE, value: 30d}].
+  env: []
   resources:
     requests: {cpu: 50m, memory: 192Mi}
     limits: {memory: 384Mi}
@@ -23,6 +30,7 @@ operator:
 
 webhook:
   replicas: 2
+  env: []
   # The port on which the webhook listens. A firewall between the API server and your machines may allow only a few
   # ports, such as 10250.
   port: 8443

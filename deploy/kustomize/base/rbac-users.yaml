@@ -33,6 +33,19 @@ rules:
     resources: [keys]
     verbs: [get, list, update, delete]
 ---
+# Download backups, which have all keys and values. Bind it in the namespace of the cluster.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: groupmembership-backup
+  labels:
+    # an admin can read the operator's certificate anyway, and can bind only rights that the admin has
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [backups]
+    verbs: [get]
+---
 # The others extend the roles view, edit and admin of Kubernetes to the custom resources and to requests to the nodes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -108,6 +108,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: groupmembership
+  annotations:
+    # otherwise AKS takes over namespaceSelector, and the next upgrade fails with a conflict
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: inject.groupmembership.io
     admissionReviewVersions: [v1]

@@ -8,17 +8,24 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- $spec := .deployment.spec.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- $_ := set .deployment.spec "replicas" .values.replicas -}}
-{{- $_ := set $container "image" (printf "%sgroupmembership/operator:%s" $prefix $tag) -}}
+{{- $_ := set $container "image" ($image.operator | default (printf "%sgroupmembership/operator:%s" $prefix $tag)) -}}
 {{- $_ := set $container "imagePullPolicy" $image.pullPolicy -}}
 {{- $_ := set $container "resources" .values.resources -}}
-{{- if or $image.registry $image.tag -}}
 {{- range $part := list "node" "sidecar" -}}
-{{- $variable := dict "name" (printf "GM_%s_IMAGE" (upper $part)) "value" (printf "%sgroupmembership/%s:%s" $prefix $part $tag) -}}
+{{- if or (get $image $part) $image.registry $image.tag -}}
+{{- $reference := get $image $part | default (printf "%sgroupmembership/%s:%s" $prefix $part $tag) -}}
+{{- $variable := dict "name" (printf "GM_%s_IMAGE" (upper $part)) "value" $reference -}}
 {{- $_ := set $container "env" (append $container.env $variable) -}}
 {{- end -}}
 {{- end -}}
 {{- with .root.Values.watchNamespaces -}}
 {{- $_ := set $container "env" (append $container.env (dict "name" "GM_WATCH_NAMESPACES" "value" (join "," .))) -}}
+{{- end -}}
+{{- range $variable := .values.env -}}
+{{- range $container.env -}}
+{{- if eq .name $variable.name -}}{{- fail (printf "%s.env: %s is already set" $container.name .name) -}}{{- end -}}
+{{- end -}}
+{{- $_ := set $container "env" (append $container.env $variable) -}}
 {{- end -}}
 {{- with $image.pullSecrets -}}{{- $_ := set $spec "imagePullSecrets" . -}}{{- end -}}
 {{- with .values.nodeSelector -}}{{- $_ := set $spec "nodeSelector" . -}}{{- end -}}

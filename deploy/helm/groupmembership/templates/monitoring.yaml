@@ -1,6 +1,7 @@
 {{- /*
 Objects for the Prometheus operator (monitoring.coreos.com) and for Grafana's sidecar. The directory monitoring is a
-link to deploy/monitoring, which has the alerts and the dashboard.
+link to deploy/monitoring, which has the alerts and the dashboard. The relabelings spell out their default action,
+because Argo CD would report it as a difference.
 */ -}}
 {{- define "groupmembership.monitoringLabels" -}}
 {{- toYaml (merge (dict "app.kubernetes.io/part-of" "groupmembership") .Values.monitoring.labels) -}}
@@ -20,7 +21,7 @@ spec:
     - port: http
       path: /q/metrics
       relabelings:
-        - {targetLabel: job, replacement: groupmembership-operator}
+        - {action: replace, targetLabel: job, replacement: groupmembership-operator}
 {{- range .Values.monitoring.podMonitors.clusters }}
 {{- $secret := .secretName | default (printf "%s-metrics-tls" .name) }}
 ---
@@ -45,8 +46,8 @@ spec:
         keySecret: {name: {{ $secret }}, key: tls.key}
       {{- end }}
       relabelings:
-        - {targetLabel: job, replacement: groupmembership}
-        - {targetLabel: gm_cluster, replacement: {{ .namespace }}/{{ .name }}}
+        - {action: replace, targetLabel: job, replacement: groupmembership}
+        - {action: replace, targetLabel: gm_cluster, replacement: {{ .namespace }}/{{ .name }}}
 {{- end }}
 {{- end }}
 {{- if .Values.monitoring.alerts.enabled }}

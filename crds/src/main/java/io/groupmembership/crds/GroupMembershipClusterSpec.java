@@ -2,6 +2,7 @@ package io.groupmembership.crds;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -24,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param podLabels on the pods of the nodes, in addition to the operator's
  * @param serviceAnnotations on the Service for clients
  * @param serviceLabels on the Service for clients, in addition to the operator's
+ * @param serviceType of the Service for clients; ClusterIP if absent
  * @param env more settings of the nodes
  * @param security of the nodes' ports
+ * @param startFrom what a new cluster starts from; empty if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -44,10 +47,30 @@ public record GroupMembershipClusterSpec(
         Map<String, String> podLabels,
         Map<String, String> serviceAnnotations,
         Map<String, String> serviceLabels,
+        @Nullable ServiceType serviceType,
         List<EnvVar> env,
-        @Nullable Security security) {
+        @Nullable Security security,
+        @Nullable StartFrom startFrom) {
     public static final int DEFAULT_REPLICAS = 3;
     public static final GroupMembershipClusterSpec EMPTY = builder().build();
+
+    /** As in a Service. */
+    public enum ServiceType {
+        @JsonProperty("ClusterIP")
+        CLUSTER_IP,
+        @JsonProperty("NodePort")
+        NODE_PORT,
+        @JsonProperty("LoadBalancer")
+        LOAD_BALANCER
+    }
+
+    /** Whether a new cluster is formed at once, or waits for a backup. */
+    public enum StartFrom {
+        @JsonProperty("Empty")
+        EMPTY,
+        @JsonProperty("Backup")
+        BACKUP
+    }
 
     public GroupMembershipClusterSpec(
             @Nullable Integer replicas,
@@ -64,8 +87,10 @@ public record GroupMembershipClusterSpec(
             @Nullable Map<String, String> podLabels,
             @Nullable Map<String, String> serviceAnnotations,
             @Nullable Map<String, String> serviceLabels,
+            @Nullable ServiceType serviceType,
             @Nullable List<EnvVar> env,
-            @Nullable Security security) {
+            @Nullable Security security,
+            @Nullable StartFrom startFrom) {
         this.replicas = replicas;
         this.image = image;
         this.imagePullPolicy = imagePullPolicy;
@@ -80,8 +105,10 @@ public record GroupMembershipClusterSpec(
         this.podLabels = sorted(podLabels);
         this.serviceAnnotations = sorted(serviceAnnotations);
         this.serviceLabels = sorted(serviceLabels);
+        this.serviceType = serviceType;
         this.env = env == null ? List.of() : List.copyOf(env);
         this.security = security;
+        this.startFrom = startFrom;
     }
 
     private static Map<String, String> sorted(@Nullable Map<String, String> entries) {
@@ -150,8 +177,10 @@ public record GroupMembershipClusterSpec(
         builder.podLabels = podLabels;
         builder.serviceAnnotations = serviceAnnotations;
         builder.serviceLabels = serviceLabels;
+        builder.serviceType = serviceType;
         builder.env = env;
         builder.security = security;
+        builder.startFrom = startFrom;
         return builder;
     }
 
@@ -175,8 +204,10 @@ public record GroupMembershipClusterSpec(
         private Map<String, String> podLabels = Map.of();
         private Map<String, String> serviceAnnotations = Map.of();
         private Map<String, String> serviceLabels = Map.of();
+        private @Nullable ServiceType serviceType;
         private List<EnvVar> env = List.of();
         private @Nullable Security security;
+        private @Nullable StartFrom startFrom;
 
         private Builder() {}
 
@@ -250,6 +281,11 @@ public record GroupMembershipClusterSpec(
             return this;
         }
 
+        public Builder serviceType(ServiceType value) {
+            serviceType = value;
+            return this;
+        }
+
         public Builder env(List<EnvVar> value) {
             env = value;
             return this;
@@ -257,6 +293,11 @@ public record GroupMembershipClusterSpec(
 
         public Builder security(Security value) {
             security = value;
+            return this;
+        }
+
+        public Builder startFrom(StartFrom value) {
+            startFrom = value;
             return this;
         }
 
@@ -276,8 +317,10 @@ public record GroupMembershipClusterSpec(
                     podLabels,
                     serviceAnnotations,
                     serviceLabels,
+                    serviceType,
                     env,
-                    security);
+                    security,
+                    startFrom);
         }
     }
 }

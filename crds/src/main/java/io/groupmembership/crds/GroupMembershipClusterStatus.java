@@ -37,7 +37,7 @@ public record GroupMembershipClusterStatus(
         @Nullable Integer groups,
         @Nullable Integer members,
         @Nullable String image) {
-    /** Condition: all requested nodes vote and are ready, and a leader answers. */
+    /** Condition: the spec is carried out: all requested nodes run it, vote and are ready, and a leader answers. */
     public static final String READY = "Ready";
 
     /** Condition: the nodes have formed a cluster. Never becomes false again. */

@@ -838,6 +838,10 @@ spec:
                   additionalProperties:
                     type: string
                     maxLength: 63
+                serviceType:
+                  type: string
+                  description: The type of the Service for clients. If absent, ClusterIP. The others let machines outside Kubernetes call the nodes.
+                  enum: [ClusterIP, NodePort, LoadBalancer]
                 env:
                   type: array
                   description: More settings of the nodes, as environment variables.
@@ -874,6 +878,8 @@ spec:
                       message: security.nodeSecretName is only allowed if transport is tls
                     - rule: self.transport == 'tls' || self.access == 'open'
                       message: security.access must be open if transport is plain, because tokens would be readable
+                    - rule: "!has(self.certificateNames) || self.certificateNames.size() == 0 || (self.transport == 'tls' && !has(self.nodeSecretName))"
+                      message: security.certificateNames is only allowed if the operator issues the certificates
                   properties:
                     transport:
                       type: string
@@ -895,9 +901,30 @@ spec:
                       description: The same for the operator as a client of the nodes, with the organization groupmembership.io:admins.
                       minLength: 1
                       maxLength: 253
+                    certificateNames:
+                      type: array
+                      description: More host names and IPv4 addresses in the nodes' certificate, for callers outside Kubernetes. A change restarts the nodes.
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 253
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.matches('^([*][.])?([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.])*[a-z]([-a-z0-9]{0,61}[a-z0-9])?$')
+                              || (self + '.').matches('^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){4}$')
+                            message: security.certificateNames must be host names in lower case, or IPv4 addresses
+                startFrom:
+                  type: string
+                  description: "What a new cluster starts from. Empty, or absent: nothing. Backup: it waits for gm restore --kubernetes. No effect once the cluster is formed."
+                  enum: [Empty, Backup]
             status:
               type: object
               description: The observed state.
+              # Helm and Flux take a resource without a status for ready
+              default:
+                conditions:
+                  - {type: Ready, status: Unknown, reason: Pending, message: the operator has not processed it yet, lastTransitionTime: "1970-01-01T00:00:00Z"}
               properties:
                 observedGeneration:
                   type: integer

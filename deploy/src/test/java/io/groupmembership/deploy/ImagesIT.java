@@ -38,7 +38,7 @@ class ImagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "operator", "sidecar"})
+    @ValueSource(strings = {"node", "operator", "sidecar", "cli"})
     void anImageSaysWhatItIs(String image) throws IOException {
         ImageTar read = read(image);
 
@@ -54,7 +54,7 @@ class ImagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "operator", "sidecar"})
+    @ValueSource(strings = {"node", "operator", "sidecar", "cli"})
     void anImageRunsAsANonRootUserThatOwnsOnlyItsDataDirectory(String image) throws IOException {
         ImageTar read = read(image);
 
@@ -70,7 +70,7 @@ class ImagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "operator", "sidecar"})
+    @ValueSource(strings = {"node", "operator", "sidecar", "cli"})
     void anImageHasNoShellAndNoProgramButJavaAndTheLauncher(String image) throws IOException {
         ImageTar read = read(image);
 
@@ -83,7 +83,7 @@ class ImagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "operator", "sidecar"})
+    @ValueSource(strings = {"node", "operator", "sidecar", "cli"})
     void theTimesOfFilesAreNotThoseOfTheBuild(String image) throws IOException {
         assertThat(read(image).files())
                 .extracting(TarArchiveEntry::getLastModifiedTime)

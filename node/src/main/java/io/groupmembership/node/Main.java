@@ -44,7 +44,8 @@ public final class Main {
                 ClusterSecrets _ = SecretsFile.read(secrets, identity.clusterId());
             }
             setting("gm.traces")
-                    .map(collector -> Traces.settings(collector, identity.self().nodeId()))
+                    .map(collector -> Traces.settings(
+                            collector, identity.self().nodeId(), setting("quarkus.otel.resource.attributes")))
                     .ifPresent(settings -> settings.forEach(System::setProperty));
             System.setProperty("quarkus.http.host", identity.bind());
             System.setProperty(

@@ -3,6 +3,7 @@ package io.groupmembership.node;
 import io.groupmembership.node.identity.IdentityException;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 
 /** Sends a trace of each request to a collector, if {@code gm.traces} names one. Quarkus creates and sends them. */
 final class Traces {
@@ -12,9 +13,10 @@ final class Traces {
      * Quarkus' settings for a collector.
      *
      * @param collector a URL as in {@code http://collector:4318}
+     * @param attributes of the resource, as the user has set them
      * @throws IdentityException if it is not a URL
      */
-    static Map<String, String> settings(String collector, String nodeId) {
+    static Map<String, String> settings(String collector, String nodeId, Optional<String> attributes) {
         URI url;
         try {
             url = URI.create(collector.strip());
@@ -31,7 +33,11 @@ final class Traces {
                 "quarkus.otel.exporter.otlp.endpoint",
                 url.toString(),
                 "quarkus.otel.resource.attributes",
-                "service.instance.id=" + nodeId);
+                "service.instance.id=" + nodeId
+                        + attributes
+                                .filter(text -> !text.isBlank())
+                                .map(text -> "," + text)
+                                .orElse(""));
     }
 
     private static IdentityException wrong(String collector) {

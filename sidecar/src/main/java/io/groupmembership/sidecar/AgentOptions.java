@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param isNamed whether the user has set the memberId; otherwise it is the host name
  * @param servers the nodes to call, at least one
  * @param tls the CAs to trust and the client certificate; empty for plain text
+ * @param serverName the name in the nodes' certificates, if it is not the host of their URLs
  * @param tokenFile contains the bearer token that identifies this agent to the nodes
  * @param address the application's address; defaults to the heartbeat address
  * @param heartbeatAddress host:port, for http with an optional path; defaults to a free port that the agent picks
@@ -39,6 +40,7 @@ record AgentOptions(
         boolean isNamed,
         List<ServerUrl> servers,
         Optional<TlsFiles> tls,
+        Optional<String> serverName,
         Optional<Path> tokenFile,
         Optional<HostPort> address,
         HeartbeatMode heartbeat,

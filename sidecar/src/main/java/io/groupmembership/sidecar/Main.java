@@ -43,6 +43,8 @@ public final class Main {
                                         Behind a proxy, a path may follow the port
                                         (default: http://127.0.0.1:7701, 7702 and 7703)
           --ca FILE                     the CAs to trust for https:// nodes (PEM)      GM_CA
+          --server-name NAME            the name in their certificates, if it is not   GM_SERVER_NAME
+                                        the host of the URL
           --certificate FILE            this agent's client certificate, and its       GM_CERTIFICATE
           --key FILE                    private key (PEM); or                          GM_KEY
           --token-file FILE             a bearer token. All these files are reloaded   GM_TOKEN_FILE
@@ -163,7 +165,8 @@ public final class Main {
         NodeTransport transport;
         try {
             transport = NodeTransport.of(
-                    options.tls(), options.tokenFile(), e -> errors.sayAtTimes(ErrorLines.describe(e)));
+                            options.tls(), options.tokenFile(), e -> errors.sayAtTimes(ErrorLines.describe(e)))
+                    .withServerName(options.serverName());
         } catch (TlsException e) {
             errors.say(ErrorLines.describe(e));
             return ExitCode.USAGE;

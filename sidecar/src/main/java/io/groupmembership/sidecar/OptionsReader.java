@@ -35,6 +35,7 @@ final class OptionsReader {
             Map.entry("--id", "GM_MEMBER_ID"),
             Map.entry("--namespace", "GM_NAMESPACE"),
             Map.entry("--server", "GM_SERVER"),
+            Map.entry("--server-name", "GM_SERVER_NAME"),
             Map.entry("--ca", "GM_CA"),
             Map.entry("--certificate", "GM_CERTIFICATE"),
             Map.entry("--key", "GM_KEY"),
@@ -211,6 +212,7 @@ final class OptionsReader {
                 value("--id") != null,
                 servers.urls(),
                 tls(servers.tls()),
+                serverName(servers.tls()),
                 file("--token-file"),
                 address,
                 mode.get(),
@@ -315,6 +317,20 @@ final class OptionsReader {
             throw new UsageException("--server: " + printable(String.valueOf(e.getMessage())));
         }
         throw new UsageException("--server: must list at most " + MAX_SERVERS + " nodes");
+    }
+
+    private Optional<String> serverName(boolean tls) throws UsageException {
+        String name = value("--server-name");
+        if (name == null) {
+            return Optional.empty();
+        }
+        if (!tls) {
+            throw new UsageException("--server-name: requires --server with https://");
+        }
+        if (!name.matches("[A-Za-z0-9][-A-Za-z0-9.]{0,252}")) {
+            throw new UsageException("--server-name: must be a host name, not '" + printable(name) + "'");
+        }
+        return Optional.of(name);
     }
 
     private Optional<TlsFiles> tls(boolean wanted) throws UsageException {

@@ -36,6 +36,18 @@ class OptionsReaderTest {
     }
 
     @Test
+    void aServerNameIsAHostNameAndRequiresTls() throws UsageException {
+        Map<String, String> tls = Map.of("GM_SERVER", "https://10.0.0.1:7700", "GM_CA", "ca.crt");
+
+        assertThat(read(tls, "g", "--server-name", "demo.shop.svc").serverName())
+                .hasValue("demo.shop.svc");
+        assertThatThrownBy(() -> read(tls, "g", "--server-name", "demo:7700"))
+                .hasMessage("--server-name: must be a host name, not 'demo:7700'");
+        assertThatThrownBy(() -> read(Map.of("GM_SERVER_NAME", "demo"), "g"))
+                .hasMessage("GM_SERVER_NAME: requires --server with https://");
+    }
+
+    @Test
     void everyOptionIsTaken() throws UsageException {
         AgentOptions options = read(
                 Map.of(),
@@ -79,6 +91,7 @@ class OptionsReaderTest {
                                 new ServerUrl(false, new HostPort("n1", 80)),
                                 new ServerUrl(false, new HostPort("::1", 7702)),
                                 new ServerUrl(false, new HostPort("n3", 80), "/gm")),
+                        java.util.Optional.empty(),
                         java.util.Optional.empty(),
                         java.util.Optional.of(Path.of("/run/token")),
                         java.util.Optional.of(new HostPort("2001:db8::1", 7000)),

@@ -6,6 +6,8 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.ServerList;
 import io.groupmembership.cli.http.TlsOptions;
+import io.groupmembership.cli.kubernetes.KubernetesCluster;
+import io.groupmembership.cli.kubernetes.KubernetesOptions;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.cli.show.DurationText;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -49,6 +52,13 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Replace an existing file.")
     private boolean force;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "FILE is a directory: add a file that is named after the time, then delete all such files but"
+                    + " the newest N.")
+    private Optional<Integer> keep = Optional.empty();
+
     @Option(names = "--verify", description = "Only check the file and describe it; write nothing.")
     private boolean verify;
 
@@ -65,6 +75,12 @@ public final class BackupCommand implements Callable<Integer> {
     private Optional<String> admin = Optional.empty();
 
     @Option(
+            names = "--server",
+            paramLabel = "URL[,URL]",
+            description = "The nodes to ask at their port for clients, which also accepts tokens.")
+    private Optional<String> server = Optional.empty();
+
+    @Option(
             names = "--volume",
             paramLabel = "DIR",
             description = "Read the data directory of one stopped node, if the cluster has no majority any more.")
@@ -75,6 +91,9 @@ public final class BackupCommand implements Callable<Integer> {
 
     @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
     private final TlsOptions tls = new TlsOptions();
+
+    @ArgGroup(validate = false, order = 91, heading = "%nOn Kubernetes, with the role groupmembership-backup:%n")
+    private final KubernetesOptions kubernetes = new KubernetesOptions();
 
     @Option(
             names = "--timeout",
@@ -94,17 +113,20 @@ public final class BackupCommand implements Callable<Integer> {
             BackupFile.describe(invocation, file, output);
             return ExitCode.OK;
         }
+        checkSource();
+        Optional<BackupSeries> series = keep.map(count -> new BackupSeries(file, count));
+        file = series.map(all -> all.file(Instant.now())).orElse(file);
         if (Files.isDirectory(file)) {
             throw new CliFailure(ExitCode.ERROR, file + " is a directory");
-        }
-        if (volume.isPresent() && (admin.isPresent() || data.isPresent())) {
-            throw new CliFailure(ExitCode.USAGE, "--volume: asks no node: omit --admin and --data");
         }
         if (!BackupFile.isStream(file)) {
             checkTarget();
         }
         BackupSource source = source();
         BackupHeader header = write(source);
+        if (series.isPresent()) {
+            series.get().prune(file);
+        }
         String words = (BackupFile.isStandard(file) ? "written: " : "wrote " + file + ": ") + BackupFile.words(header);
         // standard output gets only the backup, also under another name, such as /dev/stdout
         (BackupFile.isStream(file) ? invocation.err() : invocation.out())
@@ -132,6 +154,22 @@ public final class BackupCommand implements Callable<Integer> {
         return source.to(Files.exists(file) ? file.toRealPath() : file);
     }
 
+    private void checkSource() {
+        boolean local = admin.isPresent() || data.isPresent();
+        if (volume.isPresent() && local) {
+            throw new CliFailure(ExitCode.USAGE, "--volume: asks no node: omit --admin and --data");
+        }
+        if (server.isPresent() && (local || volume.isPresent())) {
+            throw new CliFailure(ExitCode.USAGE, "--server: omit --admin, --data and --volume");
+        }
+        if (kubernetes.isGiven() && (local || volume.isPresent() || server.isPresent() || tls.isGiven())) {
+            throw new CliFailure(
+                    ExitCode.USAGE,
+                    "--kubernetes: finds the nodes and their CA by itself: omit --admin, --data, --volume, --server"
+                            + " and the options for TLS");
+        }
+    }
+
     private void checkTarget() {
         if (Files.exists(file) && !force) {
             throw new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
@@ -151,16 +189,24 @@ public final class BackupCommand implements Callable<Integer> {
             }
             return new VolumeBackup(NodeLaunch.ofHome(invocation.home()), volume.get(), timeout);
         }
-        if (admin.isPresent()) {
+        Optional<String> given = admin.or(() -> server);
+        if (given.isPresent()) {
             Connector connector = tls.connector(invocation, Optional.empty());
-            return new BackupDownload(connector, ServerList.parse("--admin", admin.get(), connector), timeout);
+            String option = admin.isPresent() ? "--admin" : "--server";
+            return new BackupDownload(connector, ServerList.parse(option, given.get(), connector), timeout);
+        }
+        Optional<KubernetesCluster> remote =
+                data.isPresent() ? Optional.empty() : kubernetes.cluster(invocation, "groupmembership-backup");
+        if (remote.isPresent()) {
+            return new BackupDownload(
+                    remote.get().connector(), List.of(remote.get().server()), timeout);
         }
         ClusterDirectory directory = new ClusterDirectory(data.orElse(invocation.defaultDataDirectory()));
         ClusterFile cluster = directory
                 .read()
                 .orElseThrow(() -> new CliFailure(
                         ExitCode.NOT_FOUND,
-                        "no cluster in " + directory.path() + ": use --data DIR or --admin HOST:PORT"));
+                        "no cluster in " + directory.path() + ": use --data DIR, --admin HOST:PORT or --kubernetes"));
         Connector connector = tls.connector(invocation, directory.tls().administrator());
         List<URI> nodes = cluster.nodes().stream()
                 .map(node -> connector.url(new HostPort(node.host(), node.adminPort())))

@@ -24,7 +24,7 @@ final class BackupDownload extends BackupSource {
     private final Duration limit;
 
     /**
-     * @param nodes the URLs of the nodes' admin ports
+     * @param nodes the URLs of the nodes' admin ports, or of their ports for clients
      * @param limit how long a node may be silent
      */
     BackupDownload(Connector connector, List<URI> nodes, Duration limit) {
@@ -56,6 +56,9 @@ final class BackupDownload extends BackupSource {
             } catch (IOException e) {
                 why = why == null ? noAnswer(node, reached, e) : why;
                 continue;
+            }
+            if (status == 404) {
+                throw Refusal.olderNode(node, "backups at this port", ", or use --admin with their admin port");
             }
             if (status != 200) {
                 why = Refusal.of(new Answer(node, status, connection.getHeaderFields(), errorBody(connection)));
@@ -89,7 +92,7 @@ final class BackupDownload extends BackupSource {
                 ExitCode.UNAVAILABLE,
                 "no node answers at "
                         + String.join(", ", nodes.stream().map(URI::toString).toList()) + " (" + e.getMessage()
-                        + "): is the cluster running, and is this its admin port?");
+                        + "): is the cluster running, and is this the right port?");
     }
 
     private static byte[] errorBody(HttpURLConnection connection) throws IOException {

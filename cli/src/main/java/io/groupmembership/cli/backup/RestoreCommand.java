@@ -3,8 +3,11 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.kubernetes.Kubectl;
+import io.groupmembership.cli.kubernetes.KubernetesRestore;
 import io.groupmembership.cli.local.RestoredDirectory;
 import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
@@ -19,6 +22,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,10 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates the directory of a new cluster from a backup. */
+/** Creates the directory of a new cluster from a backup, or sends the backup to a new cluster on Kubernetes. */
 @Command(
         name = "restore",
-        description = "Create a new cluster from a backup, for gm up or for several machines.",
+        description = "Create a new cluster from a backup, for gm up, for several machines or on Kubernetes.",
         footer = {
             "",
             "The new cluster has its own id, a later recovery epoch, and no members: they join again.",
@@ -80,6 +84,24 @@ public final class RestoreCommand implements Callable<Integer> {
                             + " cluster was made from the same backup, so that no number is used twice.")
     private Optional<Long> recoveryEpoch = Optional.empty();
 
+    @Option(
+            names = "--kubernetes",
+            paramLabel = "[NAMESPACE/]CLUSTER",
+            description = "Instead of --data: a new GroupMembershipCluster with spec.startFrom: Backup. kubectl must be"
+                    + " allowed to read its Secrets, and to forward ports.")
+    private Optional<String> kubernetes = Optional.empty();
+
+    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
+    private Optional<String> context = Optional.empty();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "5m",
+            converter = DurationText.class,
+            description = "How long to wait until the cluster on Kubernetes is ready (default 5m).")
+    private Duration timeout = Duration.ofMinutes(5);
+
     @Option(names = "--check", description = "Only check the file and describe it; create nothing.")
     private boolean check;
 
@@ -96,33 +118,71 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (check) {
             BackupFile.describe(invocation, file, output);
             return ExitCode.OK;
         }
-        Path directory = data.orElseThrow(
-                () -> new CliFailure(ExitCode.USAGE, "--data DIR is required: the directory of the new cluster"));
-        if (!addresses.isEmpty() && (nodes.isPresent() || basePort.isPresent() || fast)) {
-            throw new CliFailure(ExitCode.USAGE, "--node: omit --nodes, --base-port and --fast, which are for gm up");
-        }
-        List<ClusterFile.Node> founders = NodeAddresses.parse(addresses);
+        Target target = kubernetes.isPresent() ? onKubernetes(kubernetes.get()) : inDirectory();
         if (!BackupFile.isStream(file)) {
-            return restore(file, BackupFile.verify(invocation, file), directory, founders);
+            return restore(file, BackupFile.verify(invocation, file), target);
         }
         // each node gets a copy, but a stream can be read only once
         Path kept = Files.createTempFile("gm-restore", ".gmbackup");
         try (InputStream in = BackupFile.open(invocation, file);
                 OutputStream out = new BufferedOutputStream(Files.newOutputStream(kept))) {
-            return restore(kept, BackupFile.verify(in, file, out), directory, founders);
+            return restore(kept, BackupFile.verify(in, file, out), target);
         } finally {
             Files.deleteIfExists(kept);
         }
     }
 
-    /** @param founders empty for a cluster of gm up */
-    private int restore(Path backup, BackupHeader header, Path directory, List<ClusterFile.Node> founders)
-            throws IOException {
+    /** Where the new cluster is created. */
+    private interface Target {
+        void restore(Path backup, BackupHeader header, long epoch) throws IOException, InterruptedException;
+    }
+
+    private Target inDirectory() {
+        if (context.isPresent()) {
+            throw new CliFailure(ExitCode.USAGE, "--kubernetes: is required with --context");
+        }
+        Path directory = data.orElseThrow(() -> new CliFailure(
+                ExitCode.USAGE, "--data DIR is required: the directory of the new cluster; or use --kubernetes"));
+        if (!addresses.isEmpty() && isForGmUp()) {
+            throw new CliFailure(ExitCode.USAGE, "--node: omit --nodes, --base-port and --fast, which are for gm up");
+        }
+        List<ClusterFile.Node> founders = NodeAddresses.parse(addresses);
+        return (backup, header, epoch) -> makeDirectory(backup, header, epoch, directory, founders);
+    }
+
+    private boolean isForGmUp() {
+        return nodes.isPresent() || basePort.isPresent() || fast;
+    }
+
+    private Target onKubernetes(String cluster) {
+        if (data.isPresent() || !addresses.isEmpty() || isForGmUp()) {
+            throw new CliFailure(
+                    ExitCode.USAGE,
+                    "--kubernetes: the cluster's spec has the settings: omit --data, --node, --nodes, --base-port and --fast");
+        }
+        return (backup, _, epoch) -> {
+            KubernetesRestore.Restored restored = new KubernetesRestore(
+                            new Kubectl(invocation.environment(), context),
+                            cluster,
+                            timeout,
+                            line -> invocation.err().println("  " + line))
+                    .run(backup, epoch);
+            invocation
+                    .out()
+                    .println(
+                            output.isJson()
+                                    ? Json.pretty(restored)
+                                    : "restored cluster " + restored.cluster() + " (" + restored.clusterId()
+                                            + "), recovery epoch " + epoch + ": " + restored.result());
+        };
+    }
+
+    private int restore(Path backup, BackupHeader header, Target target) throws IOException, InterruptedException {
         long epoch = recoveryEpoch.orElse(header.recoveryEpoch() + 1);
         if (epoch <= header.recoveryEpoch() || epoch > MAX_RECOVERY_EPOCH) {
             throw new CliFailure(
@@ -130,6 +190,14 @@ public final class RestoreCommand implements Callable<Integer> {
                     "--recovery-epoch must be " + (header.recoveryEpoch() + 1) + " to " + MAX_RECOVERY_EPOCH + ", not "
                             + epoch);
         }
+        target.restore(backup, header, epoch);
+        return ExitCode.OK;
+    }
+
+    /** @param founders empty for a cluster of gm up */
+    private void makeDirectory(
+            Path backup, BackupHeader header, long epoch, Path directory, List<ClusterFile.Node> founders)
+            throws IOException {
         VolumeIdentity.Restored restored =
                 new VolumeIdentity.Restored(header.snapshotSha256(), epoch, System.currentTimeMillis());
         RestoredDirectory target = new RestoredDirectory(directory);
@@ -147,7 +215,6 @@ public final class RestoreCommand implements Callable<Integer> {
                                 new HostPort(node.host(), node.httpPort()).toString(),
                                 directory.resolve(node.nodeId()).toString()))
                         .toList()));
-        return ExitCode.OK;
     }
 
     private void print(Report report) {

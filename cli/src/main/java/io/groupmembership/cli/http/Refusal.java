@@ -25,10 +25,6 @@ public final class Refusal {
         return answer;
     }
 
-    public static void orAnswer(io.groupmembership.cli.http.Answer answer) {
-        orAnswer(answer.converted());
-    }
-
     /** Turns an error response into a failure. */
     public static CliFailure of(Answer answer) {
         String line =
@@ -97,10 +93,6 @@ public final class Refusal {
     /** The problem in the response, if there is one. */
     public static Optional<Problem> problem(Answer answer) {
         return answer.problem();
-    }
-
-    public static Optional<Problem> problem(io.groupmembership.cli.http.Answer answer) {
-        return answer.converted().problem();
     }
 
     /** Any field may be null, because the JSON may lack fields that the record declares as non-null. */

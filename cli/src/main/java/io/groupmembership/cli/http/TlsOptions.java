@@ -46,7 +46,8 @@ public final class TlsOptions {
     @Option(
             names = "--server-name",
             paramLabel = "NAME",
-            description = "The name in the servers' certificates, if it is not the host of the URL.")
+            description =
+                    "The name in the servers' certificates, if it is not the host of the URL. Default: $GM_SERVER_NAME.")
     private Optional<String> serverName = Optional.empty();
 
     /**
@@ -73,7 +74,10 @@ public final class TlsOptions {
         Optional<TlsFiles> files = trusted.map(file -> itself
                 ? new TlsFiles(file, shown, itsKey)
                 : new TlsFiles(file, local.flatMap(TlsFiles::certificate), local.flatMap(TlsFiles::key)));
-        return new Connector(files, serverName, token.map(file -> token(invocation, file)));
+        return new Connector(
+                files,
+                serverName.or(() -> invocation.variable("GM_SERVER_NAME")),
+                token.map(file -> token(invocation, file)));
     }
 
     /** Reads the file again for each request. Standard input, or a pipe, is read only once. */

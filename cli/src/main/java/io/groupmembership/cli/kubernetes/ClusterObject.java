@@ -4,15 +4,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a GroupMembershipCluster that a recovery needs. */
-record ClusterObject(Metadata metadata, Status status) {
+/** The parts of a GroupMembershipCluster that a recovery or a restore needs. */
+record ClusterObject(Metadata metadata, Spec spec, Status status) {
     /** An annotation on the cluster: the node to recover from. */
     static final String RECOVER_FROM = "groupmembership.io/recover-from";
 
     ClusterObject {
         // the operator has not processed it yet
-        status = status == null ? new Status(0, List.of(), List.of()) : status;
+        status = status == null ? new Status(null, 0, List.of(), List.of()) : status;
     }
+
+    record Spec(@Nullable String startFrom, Security security) {}
+
+    /** @param operatorSecretName null if the operator issues the certificates */
+    record Security(String transport, @Nullable String operatorSecretName) {}
 
     record Metadata(String namespace, String name, String resourceVersion, Map<String, String> annotations) {
         Metadata {
@@ -20,14 +25,14 @@ record ClusterObject(Metadata metadata, Status status) {
         }
     }
 
-    record Status(int recoveryEpoch, List<Condition> conditions, List<Node> nodes) {
+    record Status(@Nullable String clusterId, int recoveryEpoch, List<Condition> conditions, List<Node> nodes) {
         Status {
             conditions = conditions == null ? List.of() : conditions;
             nodes = nodes == null ? List.of() : nodes;
         }
     }
 
-    record Condition(String type, String status, String message) {}
+    record Condition(String type, String status, String reason, String message) {}
 
     /** @param role null if the node does not answer */
     record Node(String nodeId, @Nullable String role, Survivor survivor) {
@@ -65,6 +70,6 @@ record ClusterObject(Metadata metadata, Status status) {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals("Ready"))
                 .findFirst()
-                .orElse(new Condition("Ready", "Unknown", "the operator has not processed it yet"));
+                .orElse(new Condition("Ready", "Unknown", "Pending", "the operator has not processed it yet"));
     }
 }

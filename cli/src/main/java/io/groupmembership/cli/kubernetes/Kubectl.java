@@ -88,13 +88,14 @@ public final class Kubectl {
     record Forwarded(Process process, int port) {}
 
     /**
-     * Forwards a loopback port to a pod of a Service, until this process ends at the latest.
+     * Forwards a loopback port to a pod, until this process ends at the latest.
      *
+     * @param target pod/NAME, or service/NAME for one of its pods
      * @param loopbackPort 0 for a free one
      */
-    Forwarded forward(String namespace, String service, int loopbackPort, int port) {
+    Forwarded forward(String namespace, String target, int loopbackPort, int port) {
         String ports = (loopbackPort == 0 ? "" : loopbackPort) + ":" + port;
-        String[] arguments = {"port-forward", "-n", namespace, "service/" + service, ports, "--address", "127.0.0.1"};
+        String[] arguments = {"port-forward", "-n", namespace, target, ports, "--address", "127.0.0.1"};
         List<String> tied = new ArrayList<>(List.of("sh", "-c", TIED_TO_ITS_INPUT, "sh"));
         tied.addAll(with(arguments));
         Process process = start(new ProcessBuilder(tied));

@@ -31,7 +31,13 @@ public record KubernetesCluster(
     private static final Request ALIVE = Request.get("/q/health/live");
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
-    static KubernetesCluster find(Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account) {
+    /** Calls the nodes with these credentials. */
+    public Connector connector() {
+        return new Connector(files, Optional.of(serverName), token);
+    }
+
+    /** @param role the ClusterRole to suggest if the account is missing */
+    static KubernetesCluster find(Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role) {
         String[] found = get(
                         kubectl,
                         "groupmembershipcluster/" + wanted.name(),
@@ -47,7 +53,7 @@ public record KubernetesCluster(
                     "--service-account: is required, because " + namespace + "/" + wanted.name()
                             + " authenticates its callers. To create an account that may read: kubectl create serviceaccount gm"
                             + " -n " + namespace + "; kubectl create rolebinding gm -n " + namespace
-                            + " --clusterrole=view --serviceaccount=" + namespace + ":gm");
+                            + " --clusterrole=" + role + " --serviceaccount=" + namespace + ":gm");
         }
         Optional<TlsFiles> files = tls
                 ? Optional.of(new TlsFiles(
@@ -63,7 +69,7 @@ public record KubernetesCluster(
         return new KubernetesCluster(server(tls, port), serverName, files, token);
     }
 
-    private static URI server(boolean tls, int port) {
+    static URI server(boolean tls, int port) {
         return URI.create((tls ? "https" : "http") + "://127.0.0.1:" + port);
     }
 
@@ -75,7 +81,7 @@ public record KubernetesCluster(
     }
 
     /** Writes the CAs that the operator publishes to a file. */
-    private static Path authorities(Kubectl kubectl, String namespace, String cluster) {
+    static Path authorities(Kubectl kubectl, String namespace, String cluster) {
         String bundle = get(
                 kubectl,
                 "configmap/groupmembership-ca." + namespace + "." + cluster,

@@ -33,6 +33,11 @@ public final class KubernetesOptions {
 
     /** The cluster to ask; empty if it is not on Kubernetes. */
     public Optional<KubernetesCluster> cluster(Invocation invocation) {
+        return cluster(invocation, "view");
+    }
+
+    /** @param role the ClusterRole that the command needs */
+    public Optional<KubernetesCluster> cluster(Invocation invocation, String role) {
         Optional<String> named = cluster.or(() -> invocation.variable("GM_KUBERNETES"));
         if (named.isEmpty() && isGiven()) {
             throw new CliFailure(
@@ -44,7 +49,8 @@ public final class KubernetesOptions {
                 ObjectName.parse("--kubernetes", text),
                 serviceAccount
                         .or(() -> invocation.variable("GM_SERVICE_ACCOUNT"))
-                        .map(account -> ObjectName.parse("--service-account", account))));
+                        .map(account -> ObjectName.parse("--service-account", account)),
+                role));
     }
 
     /**

@@ -28,7 +28,7 @@ final class PortForward {
 
     private final Kubectl kubectl;
     private final String namespace;
-    private final String service;
+    private final String target;
     private final int port;
     private final Duration betweenProbes;
 
@@ -40,7 +40,7 @@ final class PortForward {
         this.betweenProbes = betweenProbes;
         this.kubectl = kubectl;
         this.namespace = namespace;
-        this.service = service;
+        this.target = "service/" + service;
         this.port = port;
     }
 
@@ -51,13 +51,13 @@ final class PortForward {
      */
     int open(IntPredicate answers) {
         long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-        Forwarded forwarded = kubectl.forward(namespace, service, 0, port);
+        Forwarded forwarded = kubectl.forward(namespace, target, 0, port);
         int loopbackPort = forwarded.port();
         try {
             while (!answers.test(loopbackPort)
                     && forwarded.process().waitFor(END.toMillis(), TimeUnit.MILLISECONDS)
                     && System.nanoTime() - deadlineNanos < 0) {
-                forwarded = kubectl.forward(namespace, service, loopbackPort, port);
+                forwarded = kubectl.forward(namespace, target, loopbackPort, port);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -76,7 +76,7 @@ final class PortForward {
                 current.destroy();
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
                 try {
-                    current = kubectl.forward(namespace, service, loopbackPort, port)
+                    current = kubectl.forward(namespace, target, loopbackPort, port)
                             .process();
                 } catch (CliFailure e) {
                     // no pod is ready, or Kubernetes does not answer: try again

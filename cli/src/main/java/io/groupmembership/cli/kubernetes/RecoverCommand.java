@@ -158,9 +158,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is required with " + (destroyed.isEmpty() ? "TLS options" : "--destroyed"));
         }
-        ForcedRecovery recovery =
-                new ForcedRecovery(new Kubectl(invocation.environment(), context), wanted(), this::tell);
-        ClusterObject seen = recovery.look();
+        ClusterWatch watch = new ClusterWatch(new Kubectl(invocation.environment(), context), wanted(), this::tell);
+        ClusterObject seen = watch.look();
         List<Node> nodes = seen.status().nodes();
         Node best = nodes.stream()
                 .max(BY_LOG)
@@ -178,7 +177,7 @@ public final class RecoverCommand implements Callable<Integer> {
             confirm(seen.name() + " from " + chosen.nodeId()
                     + (BY_LOG.compare(chosen, best) < 0 ? "" : ", whose log is the most up to date"));
         }
-        ClusterObject recovered = recovery.run(seen, chosen.nodeId(), timeout);
+        ClusterObject recovered = new ForcedRecovery(watch).run(seen, chosen.nodeId(), timeout);
         return new Recovered(
                 seen.name(),
                 chosen.nodeId(),

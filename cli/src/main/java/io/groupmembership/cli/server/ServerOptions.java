@@ -79,9 +79,7 @@ public final class ServerOptions {
     }
 
     private static Target target(KubernetesCluster cluster) {
-        return new Target(
-                List.of(cluster.server()),
-                new Connector(cluster.files(), Optional.of(cluster.serverName()), cluster.token()));
+        return new Target(List.of(cluster.server()), cluster.connector());
     }
 
     private Target target(Invocation invocation, Optional<String> text) {

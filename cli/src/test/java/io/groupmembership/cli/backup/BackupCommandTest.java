@@ -122,6 +122,49 @@ final class BackupCommandTest {
     }
 
     @Test
+    void keepDeletesTheOldestBackupsOfItsOwnOnceTheNewOneIsWritten() throws IOException {
+        List<String> before = List.of(
+                "20200101T000000Z.gmbackup", "29990101T000000Z.gmbackup", "29990102T000000Z.gmbackup", "mine.gmbackup");
+        for (String name : before) {
+            Files.writeString(directory.resolve(name), "old");
+        }
+
+        try (CannedServer down = CannedServer.problem(503, "no majority");
+                CannedServer node = node()) {
+            assertThat(backup(down, directory.toString(), "--keep", "2").exitCode())
+                    .isNotZero();
+            assertThat(backup(node, directory.toString(), "--keep", "0").err()).contains("--keep: must be at least 1");
+            assertThat(directory.toFile().list()).containsExactlyInAnyOrderElementsOf(before);
+
+            GmRun run =
+                    GmRun.of("", "backup", directory.toString(), "--keep", "2", "--server", node.url(), "-o", "json");
+
+            Path written = Path.of(Json.read(run.out().getBytes(StandardCharsets.UTF_8), BackupFile.Report.class)
+                    .file());
+            assertThat(written).hasContent(BACKUP);
+            assertThat(directory.toFile().list())
+                    .containsExactlyInAnyOrder(
+                            String.valueOf(written.getFileName()), "29990102T000000Z.gmbackup", "mine.gmbackup");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "backup file --kubernetes demo --admin h:1 | --kubernetes: finds the nodes",
+                "backup file --server h:1 --data d         | --server: omit",
+                "restore file --kubernetes demo --data d   | --kubernetes: the cluster's spec",
+                "restore file --context prod --data d      | --kubernetes: is required"
+            })
+    void optionsThatContradictEachOtherAreRefused(String line, String words) {
+        GmRun run = GmRun.of("", line.split(" "));
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(words);
+    }
+
+    @Test
     void withoutAMajorityTheBackupOfAVolumeIsSuggested() {
         try (CannedServer node = CannedServer.problem(503, "no majority of the nodes answered in time")) {
             GmRun run = backup(node, directory + "/file");

@@ -32,6 +32,7 @@ public final class Operations {
             Operation.of("GET", "/v1/changes", "watch", "groups"),
             Operation.of("GET", "/v1/silent", "list", "members"),
             Operation.of("GET", "/v1/raft", "get", "raft"),
+            Operation.of("GET", "/v1/backup", "get", "backups"),
             Operation.of("GET", "/v1/nodes", "list", "nodes"),
             Operation.of("GET", "/v1/nodes/{nodeId}/members", "list", "members"),
             Operation.of("GET", GROUP, "get", "groups", "group"),
@@ -60,6 +61,7 @@ public final class Operations {
     public static final Operations OF_ADMINISTRATORS = new Operations(List.of(
             Operation.of("GET", "/v1/raft", "get", "raft"),
             Operation.of("GET", "/v1/backup", "get", "backups"),
+            Operation.of("POST", "/v1/policy/check", "get", "policies"),
             Operation.of("POST", "/v1/raft/form", "create", "formations"),
             Operation.of("POST", "/v1/raft/recover", "create", "recoveries"),
             Operation.of("PUT", "/v1/raft/configuration", "update", "configurations"),

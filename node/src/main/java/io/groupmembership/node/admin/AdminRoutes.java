@@ -1,7 +1,9 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.api.groups.PolicyValidation;
 import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.ProblemResponses;
@@ -22,6 +24,7 @@ import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.LeaderRequest;
+import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.RecoverRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -47,8 +50,18 @@ class AdminRoutes {
     private final RaftAdministration administration;
     private final NodeIdentity identity;
     private final AccessGuard guard;
+    private final BackupRoute backup;
+    private final ClusterTiming timing;
 
-    AdminRoutes(Replica replica, RaftAdministration administration, NodeIdentity identity, AccessGuard guard) {
+    AdminRoutes(
+            Replica replica,
+            RaftAdministration administration,
+            NodeIdentity identity,
+            AccessGuard guard,
+            BackupRoute backup,
+            ClusterTiming timing) {
+        this.backup = backup;
+        this.timing = timing;
         this.guard = guard;
         this.identity = identity;
         this.replica = replica;
@@ -71,11 +84,10 @@ class AdminRoutes {
                         HttpMethod.GET,
                         http -> CompletableFuture.completedFuture(
                                 replica.status().state())));
-        BackupRoute backup = new BackupRoute(replica, identity);
-        backup.deleteLeftover();
-        router.get("/v1/backup").handler(backup::serve).failureHandler(AdminRoutes::fail);
-        router.route("/v1/backup")
+        router.get(BackupRoute.PATH).handler(backup::serve).failureHandler(AdminRoutes::fail);
+        router.route(BackupRoute.PATH)
                 .handler(http -> ProblemResponses.send(http, Problems.methodNotAllowed(HttpMethod.GET.name())));
+        serve(router, "/v1/policy/check", Map.of(HttpMethod.POST, this::checkPolicy));
         serve(router, "/v1/raft/form", Map.of(HttpMethod.POST, this::form));
         serve(router, "/v1/raft/recover", Map.of(HttpMethod.POST, this::recover));
         serve(router, "/v1/raft/configuration", Map.of(HttpMethod.PUT, this::changeConfiguration));
@@ -84,6 +96,12 @@ class AdminRoutes {
                 .handler(http ->
                         ProblemResponses.send(http, Problems.notFound("not-found", "this path does not exist")));
         return router;
+    }
+
+    /** Refuses a policy that a group would be refused, and changes nothing. */
+    private CompletableFuture<?> checkPolicy(RoutingContext http) {
+        var _ = PolicyValidation.policy(CollectedBody.json(http, Policy.class), timing);
+        return CompletableFuture.completedFuture(null);
     }
 
     /**

@@ -15,7 +15,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,9 +36,16 @@ import org.jspecify.annotations.Nullable;
  * Serves a backup of the replicated state, with everything that was acknowledged before the request. The backup is
  * written to a file beside the node's data before it is sent, because its checksum comes first. Only one runs at a
  * time.
+ *
+ * <p>The clients' port serves it too, for callers with a token: the admin port requires an administrator's certificate.
  */
+@Singleton
 final class BackupRoute {
+    static final String PATH = "/v1/backup";
     static final String FILE_NAME = "backup.sending";
+
+    /** Before the resources, but after {@code RequestGate}. */
+    private static final int BEFORE_RESOURCES = 900;
 
     private final Replica replica;
     private final NodeIdentity identity;
@@ -48,8 +58,13 @@ final class BackupRoute {
         this.file = identity.dataDirectory().resolve(FILE_NAME);
     }
 
+    void install(@Observes Router router) {
+        deleteLeftover();
+        router.get(PATH).order(BEFORE_RESOURCES).handler(this::serve);
+    }
+
     /** Deletes leftovers of a crashed node. */
-    void deleteLeftover() {
+    private void deleteLeftover() {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {

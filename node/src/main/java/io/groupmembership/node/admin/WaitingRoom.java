@@ -15,6 +15,7 @@ import io.groupmembership.node.identity.Volume;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,20 +24,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A node with an empty volume waits here until it is formed, that is, told which cluster it belongs to. At the admin
- * port it says who it is, and accepts the request to form it. At the clients' port it is alive but not ready, and
+ * port it says who it is, and accepts a backup and the request to form it. At the clients' port it is alive but not ready, and
  * answers everything else with 503. A node never creates a cluster on its own: two nodes that did would be two
  * clusters.
  */
 public final class WaitingRoom implements AutoCloseable {
     private static final int BACKLOG = 16;
     private static final String WAITS = "this node has an empty volume and waits to be formed";
+    private static final Pattern EPOCH = Pattern.compile("recoveryEpoch=([0-9]{1,9})");
 
     private final Path dataDirectory;
     private final Volume volume;
-    private final RaftState.Peer self;
+    private final ClusterFile.Node self;
+    private final UploadedBackup backup;
     private final HttpServer admin;
     private final HttpServer clients;
     private final CompletableFuture<Volume> formed = new CompletableFuture<>();
@@ -45,7 +50,8 @@ public final class WaitingRoom implements AutoCloseable {
             throws IOException {
         this.dataDirectory = dataDirectory;
         this.volume = volume;
-        this.self = ports.peer(volume.peerId(), host);
+        this.self = ports.of(volume.nodeId(), volume.peerId(), host);
+        this.backup = new UploadedBackup(dataDirectory);
         this.admin = open(bind, ports.admin(), tls.waitingForAdministrators());
         try {
             this.clients = open(bind, ports.http(), tls.waitingForClients());
@@ -93,6 +99,7 @@ public final class WaitingRoom implements AutoCloseable {
             switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
                 case "GET /v1/raft" -> answer(exchange, 200, StrictJson.write(state()));
                 case "POST /v1/raft/form" -> now = form(exchange);
+                case "PUT /v1/backup" -> receiveBackup(exchange);
                 default -> refuse(exchange, Problems.unavailable(WAITS));
             }
         }
@@ -108,8 +115,11 @@ public final class WaitingRoom implements AutoCloseable {
                 throw Problems.bodyTooLarge(AdminRoutes.BODY_BYTES);
             }
             Optional<Formation> wanted = FormRequests.wanted(volume, StrictJson.read(body, FormRequest.class));
+            byte[] before = StrictJson.write(state());
+            backup.beforeForming(wanted.orElseThrow(), self);
             Volume now = volume.form(wanted.orElseThrow(), dataDirectory);
-            answer(exchange, 200, StrictJson.write(state()));
+            backup.afterForming();
+            answer(exchange, 200, before);
             return Optional.of(now);
         } catch (ProblemException e) {
             refuse(exchange, e);
@@ -120,8 +130,24 @@ public final class WaitingRoom implements AutoCloseable {
         }
     }
 
-    private RaftState state() {
-        return RaftState.withoutServer("", null, 0, volume.nodeId(), self, "unformed");
+    private void receiveBackup(HttpExchange exchange) throws IOException {
+        try {
+            Matcher query =
+                    EPOCH.matcher(String.valueOf(exchange.getRequestURI().getQuery()));
+            if (!query.matches()) {
+                throw Problems.invalidParameter("recoveryEpoch", "is required, and must be a number");
+            }
+            backup.receive(exchange.getRequestBody(), Long.parseLong(query.group(1)));
+            answer(exchange, 200, StrictJson.write(state()));
+        } catch (ProblemException e) {
+            refuse(exchange, e);
+        } catch (IOException e) {
+            refuse(exchange, Problems.unavailable("the backup can't be stored: " + e.getMessage()));
+        }
+    }
+
+    private RaftState state() throws IOException {
+        return RaftState.withoutServer("", null, backup.recoveryEpoch(), volume.nodeId(), self.peer(), "unformed");
     }
 
     private static void serveClient(HttpExchange exchange) throws IOException {

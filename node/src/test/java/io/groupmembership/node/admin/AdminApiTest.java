@@ -69,6 +69,19 @@ class AdminApiTest {
     }
 
     @Test
+    void aPolicyIsCheckedWithoutAGroup() {
+        checkPolicy("{\"misses\":5}").statusCode(204);
+        checkPolicy("{\"misses\":0}").statusCode(400).body("field", equalTo("misses"));
+    }
+
+    private static ValidatableResponse checkPolicy(String body) {
+        return admin().contentType("application/json")
+                .body(body)
+                .post("/v1/policy/check")
+                .then();
+    }
+
+    @Test
     void aValidConfigurationIsPassedOn() {
         configure("{\"peers\":[" + PEER + "]}").statusCode(200).body("role", equalTo("leader"));
 

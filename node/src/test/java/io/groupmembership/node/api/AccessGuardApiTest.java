@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -96,6 +97,14 @@ class AccessGuardApiTest {
             }
         }
         assertThat(tried[0]).isGreaterThan(3);
+    }
+
+    @Test
+    void aBackupNeedsARightOfItsOwn() throws IOException {
+        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+
+        with("reader-token").get("/v1/backup").then().statusCode(403);
+        assertThat(with("all-token").get("/v1/backup").asString()).startsWith("gm-backup 1");
     }
 
     @Test

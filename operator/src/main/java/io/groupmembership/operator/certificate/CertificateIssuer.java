@@ -28,8 +28,10 @@ record CertificateIssuer(CertificateTerms terms) {
         CertificateRequest request = new CertificateRequest(
                 holder.name(),
                 List.of(holder.organization()),
-                holder.dnsNames(),
-                List.of(),
+                holder.hosts().stream()
+                        .filter(host -> !CertificateRequest.isIp(host))
+                        .toList(),
+                holder.hosts().stream().filter(CertificateRequest::isIp).toList(),
                 usages,
                 terms.times().life());
         return new CertificateAuthority(authority).issue(request, now);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *   <li>No acceptable certificate is served: issue one at once, because waiting would not help.
  *   <li>The newest CA is trusted, but the time is not recorded: record it.
  *   <li>An older CA signed the served certificate: issue a new one, after the waiting time.
- *   <li>The served certificate is due: issue a new one.
+ *   <li>The served certificate is due, or its aliases have changed: issue a new one.
  *   <li>A certificate from the newest CA has been served for long enough: drop the older CAs.
  *   <li>The bundle next to the certificate differs: write it.
  * </ol>
@@ -79,7 +79,7 @@ sealed interface CertificateStep {
                 return new IssueServing();
             }
             next = swap.orElse(terms.renewalOf(newest));
-        } else if (!now.isBefore(servingRenewal)) {
+        } else if (!now.isBefore(servingRenewal) || !serving.hasHostsOf(terms.holder())) {
             return new IssueServing();
         } else if (!authority.previous().isEmpty()) {
             Instant drop = terms.issuedAt(serving.certificate().certificate())

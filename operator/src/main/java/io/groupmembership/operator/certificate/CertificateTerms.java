@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Whom a certificate is for, how long it is valid, and how long changes take to spread.
@@ -25,10 +26,22 @@ record CertificateTerms(Holder holder, Duration authorityLife, CertificateTimes 
      * @param organization a group of the holder, as Kubernetes reads certificates
      * @param dnsNames the host names of a server; empty for a client
      * @param client whether the holder also uses it as a client
+     * @param aliases more names and IPv4 addresses of a server. Its own clients work without them, so they can wait
+     *     until a new CA is trusted
      */
-    record Holder(String name, String organization, List<String> dnsNames, boolean client) {
+    record Holder(String name, String organization, List<String> dnsNames, boolean client, List<String> aliases) {
         Holder {
             dnsNames = List.copyOf(dnsNames);
+            aliases = List.copyOf(aliases);
+        }
+
+        Holder(String name, String organization, List<String> dnsNames, boolean client) {
+            this(name, organization, dnsNames, client, List.of());
+        }
+
+        /** All names and addresses. */
+        List<String> hosts() {
+            return Stream.concat(dnsNames.stream(), aliases.stream()).toList();
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,8 +41,10 @@ public final class ClusterCertificates {
     private final List<Client> clients;
     private final PublishedBundle published;
     private final Supplier<Set<String>> namespaces;
-    private final CertificateRotation rotation;
+    private final Function<List<String>, CertificateRotation> rotationWith;
     private final InstantSource clock;
+    private List<String> certificateNames = List.of();
+    private CertificateRotation rotation;
 
     /**
      * @param owner the metadata of objects that are deleted with the cluster
@@ -65,13 +68,14 @@ public final class ClusterCertificates {
                 new Client(operatorSecrets, CertificateTerms.of(ClusterHolders.operator(), times)),
                 new Client(holders.collectorSecrets(), CertificateTerms.of(ClusterHolders.collector(), times)));
         this.clock = clock;
-        this.rotation = new CertificateRotation(
+        this.rotationWith = names -> new CertificateRotation(
                 "certificates of " + owner.getNamespace() + "/" + cluster,
                 secrets,
                 nodeSecrets,
                 () -> new Bundles(secrets.secret(nodeSecrets.servingName()), published.read(namespaces.get())),
-                CertificateTerms.of(holders.nodes(), times),
+                CertificateTerms.of(holders.nodes(names), times),
                 clock);
+        this.rotation = rotationWith.apply(certificateNames);
     }
 
     /** The Secret that a cluster's nodes mount, if the operator creates it. */
@@ -121,6 +125,10 @@ public final class ClusterCertificates {
         if (security.nodeSecretName() != null) {
             publishOthers(security);
             return LONGEST;
+        }
+        if (!security.certificateNames().equals(certificateNames)) {
+            certificateNames = security.certificateNames();
+            rotation = rotationWith.apply(certificateNames);
         }
         Duration again = rotation.reconcile();
         clients.forEach(this::issue);

@@ -6,13 +6,19 @@ import java.util.stream.Stream;
 
 /** The holders of a cluster's certificates, and the Secrets that contain them. */
 record ClusterHolders(String namespace, String name) {
-    /** All nodes share one certificate: they have the same role, and a StatefulSet mounts one Secret. */
-    CertificateTerms.Holder nodes() {
+    /**
+     * All nodes share one certificate: they have the same role, and a StatefulSet mounts one Secret.
+     *
+     * @param more the names and addresses in the spec
+     */
+    CertificateTerms.Holder nodes(List<String> more) {
         List<String> names = Stream.of("*." + name + "-nodes", name)
                 .map(host -> host + "." + namespace + ".svc")
                 .flatMap(host -> Stream.of(host, host + ".cluster.local"))
                 .toList();
-        return new CertificateTerms.Holder(name, CertificateRequest.NODES, names, true);
+        List<String> aliases = Stream.concat(Stream.of(name, name + "." + namespace), more.stream())
+                .toList();
+        return new CertificateTerms.Holder(name, CertificateRequest.NODES, names, true, aliases);
     }
 
     static CertificateTerms.Holder operator() {

@@ -7,6 +7,8 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A certificate with its key, and the CA bundle that is stored next to it.
@@ -14,8 +16,6 @@ import java.util.List;
  * @param bundle the CAs to trust
  */
 record Serving(KeyedCertificate certificate, List<X509Certificate> bundle) {
-    private static final int DNS_NAME = 2;
-
     Serving {
         bundle = List.copyOf(bundle);
     }
@@ -34,7 +34,7 @@ record Serving(KeyedCertificate certificate, List<X509Certificate> bundle) {
         X509Certificate leaf = certificate.certificate();
         return !now.isBefore(leaf.getNotBefore().toInstant())
                 && now.isBefore(leaf.getNotAfter().toInstant())
-                && names(leaf, holder)
+                && hosts().containsAll(holder.dnsNames())
                 && trusted.stream().anyMatch(authority -> isValid(authority, now) && issuedBy(authority));
     }
 
@@ -43,13 +43,19 @@ record Serving(KeyedCertificate certificate, List<X509Certificate> bundle) {
                 && now.isBefore(certificate.getNotAfter().toInstant());
     }
 
-    private static boolean names(X509Certificate certificate, CertificateTerms.Holder holder) {
+    /** Whether the certificate has all names and aliases of its holder, and no others. */
+    boolean hasHostsOf(CertificateTerms.Holder holder) {
+        return hosts().equals(Set.copyOf(holder.hosts()));
+    }
+
+    private Set<String> hosts() {
         try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return holder.dnsNames().stream()
-                    .allMatch(name -> names != null && names.contains(List.of(DNS_NAME, name)));
+            Collection<List<?>> names = certificate.certificate().getSubjectAlternativeNames();
+            return names == null
+                    ? Set.of()
+                    : names.stream().map(name -> String.valueOf(name.get(1))).collect(Collectors.toSet());
         } catch (CertificateParsingException e) {
-            return false;
+            return Set.of();
         }
     }
 }

@@ -63,7 +63,7 @@ record ClusterNames(String namespace, String name) {
         return POD_READER_ROLE + "." + namespace + "." + name;
     }
 
-    /** Each recovery epoch has its own Secret, which never changes. */
+    /** Each recovery epoch has its own Secret, which never changes. The first is named as for 0, whatever its epoch. */
     String identitySecret(long recoveryEpoch) {
         return name + "-identity" + (recoveryEpoch == 0 ? "" : "-" + recoveryEpoch);
     }

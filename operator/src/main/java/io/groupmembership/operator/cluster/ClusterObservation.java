@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
  *
  * @param wanted how many nodes the spec asks for
  * @param deletesVolumes whether to delete the volumes of nodes that are removed by scaling down
+ * @param startsFromBackup whether a cluster that was never formed waits for a backup
+ * @param specApplied whether the objects of the cluster were made from the present spec
+ * @param wasFormed whether the status says that the nodes have formed a cluster
  * @param recoverFrom the node that the user has chosen to recover from after losing a majority
  * @param identity empty if the cluster was never formed
  * @param hasHeartbeatSecret whether the Secret that protects heartbeats exists
@@ -29,6 +32,9 @@ public record ClusterObservation(
         ClusterNames names,
         int wanted,
         boolean deletesVolumes,
+        boolean startsFromBackup,
+        boolean specApplied,
+        boolean wasFormed,
         Optional<String> recoverFrom,
         Optional<ClusterIdentity> identity,
         boolean hasHeartbeatSecret,
@@ -55,6 +61,9 @@ public record ClusterObservation(
                 names,
                 wanted,
                 deletesVolumes,
+                startsFromBackup,
+                specApplied,
+                wasFormed,
                 Optional.of(nodeId),
                 identity,
                 hasHeartbeatSecret,

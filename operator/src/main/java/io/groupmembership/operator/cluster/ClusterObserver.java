@@ -11,13 +11,17 @@ import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupMembershipClusterSpec.StartFrom;
+import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.NodeHttp;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -105,6 +108,9 @@ final class ClusterObserver {
                 names,
                 cluster.getSpec().replicasOrDefault(),
                 cluster.getSpec().storageOrDefault().whenScaledOrDefault() == Storage.WhenScaled.DELETE,
+                cluster.getSpec().startFrom() == StartFrom.BACKUP,
+                statefulSet.filter(wanted::isApplied).isPresent(),
+                Conditions.holds(cluster.getStatus().conditions(), GroupMembershipClusterStatus.FORMED),
                 Optional.ofNullable(annotations(cluster).get(ApiGroup.RECOVER_FROM_ANNOTATION)),
                 identity(identities),
                 secret(names, names.heartbeatSecret()).isPresent(),
@@ -174,20 +180,32 @@ final class ClusterObserver {
 
     /** The Secrets with the cluster's identity, one for each recovery epoch, the latest last. */
     private List<Secret> identities(ClusterNames names) {
-        return IntStream.iterate(0, epoch -> epoch + 1)
-                .mapToObj(epoch -> secret(names, names.identitySecret(epoch)))
-                .takeWhile(Optional::isPresent)
-                .map(Optional::orElseThrow)
-                .toList();
+        List<Secret> all = new ArrayList<>();
+        Optional<Secret> next = secret(names, names.identitySecret(0));
+        while (next.isPresent()) {
+            all.add(next.get());
+            next = secret(names, names.identitySecret(firstEpoch(all) + all.size()));
+        }
+        return all;
+    }
+
+    /** Not 0 if the cluster began from a backup. */
+    private static long firstEpoch(List<Secret> identities) {
+        Map<String, String> data = data(identities.getFirst());
+        return data.containsKey("recoveryEpoch") ? Long.parseLong(text(data, "recoveryEpoch")) : 0;
+    }
+
+    private static Map<String, String> data(Secret secret) {
+        return Optional.ofNullable(secret.getData()).orElse(Map.of());
     }
 
     private static Optional<ClusterIdentity> identity(List<Secret> identities) {
         if (identities.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, String> data =
-                Optional.ofNullable(identities.getLast().getData()).orElse(Map.of());
-        return Optional.of(new ClusterIdentity(text(data, "clusterId"), text(data, "founder"), identities.size() - 1));
+        Map<String, String> data = data(identities.getLast());
+        return Optional.of(new ClusterIdentity(
+                text(data, "clusterId"), text(data, "founder"), firstEpoch(identities) + identities.size() - 1));
     }
 
     private Optional<Secret> secret(ClusterNames names, String name) {

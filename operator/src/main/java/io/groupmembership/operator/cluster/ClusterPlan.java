@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  *       First delete claims that never had a volume, because they may request one that can't exist.
  *   <li>A pod's container does not run, and its template is outdated: recreate the pod.
  *   <li>The cluster was never formed: record the volume of node 0 as its founder, once. Volumes that already belong to
- *       a cluster are not taken over.
+ *       a cluster are not taken over. If the spec asks for a backup, first wait until node 0 has received one.
  *   <li>A recovery is recorded, but the chosen node does not know yet: tell it to continue alone.
  *   <li>Tell nodes with empty volumes which cluster they belong to: the founder founds it, the others wait to be
  *       admitted. If the cluster was formed and every volume is empty, its data is lost: report that, and never found
@@ -54,6 +54,7 @@ import java.util.stream.Stream;
  *   <li>S is too large: decrease it, and then delete the unused volumes, if requested.
  *   <li>Pods have an outdated template: restart the followers one by one, and the leader last.
  *   <li>A volume is smaller than the spec requests: enlarge it.
+ *   <li>The objects were not made from the present spec yet, so pods may be outdated without showing it: wait.
  * </ol>
  *
  * <p>C changes by one peer at a time, so that the majorities before and after share a node. The nodes enforce this too,
@@ -69,6 +70,7 @@ final class ClusterPlan {
     static final String DATA_LOST = "DataLost";
     static final String MAJORITY_LOST = "MajorityLost";
     static final String QUORUM_LOST = "QuorumLost";
+    static final String APPLYING = "Applying";
 
     private final ClusterObservation seen;
     private final RecoveryPlan recovery;
@@ -100,7 +102,8 @@ final class ClusterPlan {
                         plan::lower,
                         plan::volumes,
                         plan::roll,
-                        plan::grow)
+                        plan::grow,
+                        plan::specApplied)
                 .flatMap(rule -> rule.apply().stream())
                 .findFirst()
                 .orElse(new Done());
@@ -148,9 +151,19 @@ final class ClusterPlan {
         }
         Optional<NodeSeen> first = seen.node(0).filter(NodeSeen::isUnformed);
         return Optional.of(first.flatMap(NodeSeen::state)
-                .<ClusterStep>map(state -> new RecordIdentity(state.peerId()))
+                .map(this::found)
                 .orElseGet(() -> new Wait(
                         "NodesStarting", waitingFor(List.of(seen.names().nodeId(0))))));
+    }
+
+    /** An unformed node has a recovery epoch only if it has received a backup. */
+    private ClusterStep found(RaftState first) {
+        return seen.startsFromBackup() && first.recoveryEpoch() == 0
+                ? new Wait(
+                        "WaitingForBackup",
+                        "waiting for a backup: gm restore FILE --kubernetes "
+                                + seen.names().namespace() + "/" + seen.names().name())
+                : new RecordIdentity(first.peerId(), first.recoveryEpoch());
     }
 
     private Optional<ClusterStep> dataLost() {
@@ -162,7 +175,8 @@ final class ClusterPlan {
             return Optional.of(new Refuse(
                     DATA_LOST,
                     "all volumes of the cluster are empty: restore a volume, or delete the Secret "
-                            + seen.names().identitySecret(known().recoveryEpoch())
+                            + seen.names().identitySecret(0)
+                            + (known().recoveryEpoch() > 0 ? ", and those that add a number to this name," : "")
                             + " to start again without the old groups"));
         }
         return Optional.empty();
@@ -256,8 +270,9 @@ final class ClusterPlan {
                 .filter(peer -> seen.nodes().stream().noneMatch(node -> node.isPeer(peer.peerId()) && node.takesPart()))
                 .map(peer -> ClusterNames.nodeId(peer.peerId()))
                 .toList();
+        // a cluster that starts has lost nothing
         return Optional.of(new Wait(
-                QUORUM_LOST,
+                seen.wasFormed() ? QUORUM_LOST : "NodesStarting",
                 seen.takingPart() + " of " + peers + " nodes are active, but " + (peers / 2 + 1)
                         + " are needed; missing: " + String.join(", ", missing)));
     }
@@ -386,6 +401,10 @@ final class ClusterPlan {
                 .filter(ordinal -> ordinal < replicas())
                 .min(Integer::compare)
                 .map(GrowVolume::new);
+    }
+
+    private Optional<ClusterStep> specApplied() {
+        return seen.specApplied() ? Optional.empty() : Optional.of(new Wait(APPLYING, "apply the changed spec"));
     }
 
     private Optional<ClusterStep> roll() {

@@ -116,6 +116,9 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             return UpdateControl.noUpdate();
         }
         ClusterStep step = ClusterPlan.next(sight.observation());
+        if (step instanceof ClusterStep.Done) {
+            step = HeartbeatCheck.of(cluster, sight);
+        }
         if (!isPaused(cluster)) {
             execution.apply(wanted, sight);
             step = carryOut(step, wanted, sight);

@@ -142,7 +142,7 @@ public final class ClusterReport {
                 scaling(step),
                 refused(step),
                 dataLost(step),
-                quorum(step),
+                quorum(seen, step),
                 sharedMachine(seen))) {
             conditions = Conditions.with(conditions, finding, generation, now);
         }
@@ -226,7 +226,8 @@ public final class ClusterReport {
                 : new Finding(GroupMembershipClusterStatus.DATA_LOST, Status.FALSE, "DataFound", "");
     }
 
-    private static Finding quorum(ClusterStep step) {
+    private static Finding quorum(ClusterObservation seen, ClusterStep step) {
+        boolean lost = seen.wasFormed() && !(seen.hasMajority() && seen.leader().isPresent());
         return switch (step) {
             case ClusterStep.Wait wait
             when wait.reason().equals(ClusterPlan.QUORUM_LOST) ->
@@ -234,7 +235,15 @@ public final class ClusterReport {
             case ClusterStep.Refuse refusal
             when refusal.reason().equals(ClusterPlan.MAJORITY_LOST) ->
                 new Finding(GroupMembershipClusterStatus.QUORUM_LOST, Status.TRUE, refusal.reason(), refusal.message());
-            default -> new Finding(GroupMembershipClusterStatus.QUORUM_LOST, Status.FALSE, "Quorum", "");
+            // also if the step is about something else: no node runs, or the operator is paused
+            default ->
+                lost
+                        ? new Finding(
+                                GroupMembershipClusterStatus.QUORUM_LOST,
+                                Status.TRUE,
+                                ClusterPlan.QUORUM_LOST,
+                                "no majority of the nodes is active")
+                        : new Finding(GroupMembershipClusterStatus.QUORUM_LOST, Status.FALSE, "Quorum", "");
         };
     }
 

@@ -17,8 +17,12 @@ public sealed interface ClusterStep {
     /** Deletes the StatefulSet of a cluster that was never formed, because its claims can't be changed. */
     record DropStatefulSet() implements ClusterStep {}
 
-    /** Permanently records the volume on which the cluster starts. */
-    record RecordIdentity(String founder) implements ClusterStep {}
+    /**
+     * Permanently records the volume on which the cluster starts.
+     *
+     * @param recoveryEpoch 0, unless the cluster begins from a backup on that volume
+     */
+    record RecordIdentity(String founder, long recoveryEpoch) implements ClusterStep {}
 
     /**
      * Tells a node with an empty volume which cluster it belongs to.

@@ -8,6 +8,7 @@ import io.groupmembership.operator.node.NodeHttp;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.LeaderRequest;
+import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.RecoverRequest;
@@ -95,15 +96,30 @@ final class NodeAdmin {
         send(podAddress, "POST", "/v1/raft/leader", new LeaderRequest(toNodeId), TELL_LIMIT);
     }
 
-    private void send(String podAddress, String method, String path, Object body, Duration limit)
+    /** Why the nodes would refuse a policy; empty if they would accept it, or are too old to tell. */
+    Optional<String> refusalOf(String podAddress, Policy policy) throws IOException, InterruptedException {
+        HttpResponse<byte[]> answer = exchange(podAddress, "POST", "/v1/policy/check", policy, ASK_LIMIT);
+        return switch (answer.statusCode()) {
+            case 204, 404 -> Optional.empty();
+            case 400 -> Optional.of(detail(answer));
+            default -> throw new IOException(detail(answer));
+        };
+    }
+
+    private HttpResponse<byte[]> exchange(String podAddress, String method, String path, Object body, Duration limit)
             throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer = http.client()
+        return http.client()
                 .send(
                         request(podAddress, path, limit)
                                 .header("Content-Type", "application/json")
                                 .method(method, HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))
                                 .build(),
                         SilenceLimit.of(HttpResponse.BodyHandlers.ofByteArray(), limit));
+    }
+
+    private void send(String podAddress, String method, String path, Object body, Duration limit)
+            throws IOException, InterruptedException {
+        HttpResponse<byte[]> answer = exchange(podAddress, method, path, body, limit);
         if (answer.statusCode() >= 500) {
             throw new IOException(detail(answer));
         }

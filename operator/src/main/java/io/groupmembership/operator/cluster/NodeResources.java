@@ -39,6 +39,7 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.crds.GroupMembershipClusterSpec.ServiceType;
 import io.groupmembership.crds.ImagePullPolicy;
 import io.groupmembership.crds.Scheduling;
 import io.groupmembership.crds.Storage;
@@ -51,6 +52,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of a cluster as they should be. The same spec always gives the same objects, so applying them again
@@ -63,6 +65,13 @@ final class NodeResources {
     private static final String DATA = "/data";
     private static final String STORAGE = "storage";
     private static final String CLUSTER_UID = ApiGroup.NAME + "/cluster-uid";
+
+    /** On the StatefulSet: the generation of the cluster that it was made from. */
+    private static final String GENERATION = ApiGroup.NAME + "/cluster-generation";
+
+    /** On the pods, so that a change replaces them: otherwise nobody could tell when all nodes serve the new names. */
+    private static final String CERTIFICATE_NAMES = ApiGroup.NAME + "/certificate-names";
+
     private static final long USER = 65_532;
     private static final int TERMINATION_SECONDS = 30;
 
@@ -109,11 +118,19 @@ final class NodeResources {
                 .withAnnotations(spec.serviceAnnotations())
                 .endMetadata()
                 .withNewSpec()
-                .withType("ClusterIP")
+                .withType(serviceType(spec.serviceType()))
                 .withSelector(names.selector())
                 .withPorts(port("http", ClusterNames.PORTS.http(), "TCP"))
                 .endSpec()
                 .build();
+    }
+
+    private static String serviceType(@Nullable ServiceType type) {
+        return switch (type == null ? ServiceType.CLUSTER_IP : type) {
+            case CLUSTER_IP -> "ClusterIP";
+            case NODE_PORT -> "NodePort";
+            case LOAD_BALANCER -> "LoadBalancer";
+        };
     }
 
     private static ServicePort port(String name, int port, String protocol) {
@@ -206,7 +223,9 @@ final class NodeResources {
     /** @param spreadRelaxed whether nodes may share a machine now: see {@link NodeSpread} */
     StatefulSet statefulSet(int replicas, boolean spreadRelaxed) {
         return new StatefulSetBuilder()
-                .withMetadata(meta(names.statefulSet()))
+                .withNewMetadataLike(meta(names.statefulSet()))
+                .addToAnnotations(GENERATION, generation())
+                .endMetadata()
                 .withNewSpec()
                 .withReplicas(replicas)
                 .withServiceName(names.nodesService())
@@ -221,6 +240,19 @@ final class NodeResources {
                 .withVolumeClaimTemplates(claim())
                 .endSpec()
                 .build();
+    }
+
+    /**
+     * Whether the StatefulSet was made from the present spec, and its controller has seen that. Only then do the
+     * revisions of its pods tell which are outdated.
+     */
+    boolean isApplied(StatefulSet statefulSet) {
+        ObjectMeta meta = statefulSet.getMetadata();
+        return generation().equals(meta.getAnnotations().get(GENERATION)) && PodTemplates.isObserved(statefulSet);
+    }
+
+    private String generation() {
+        return String.valueOf(cluster.getMetadata().getGeneration());
     }
 
     /** Whether the StatefulSet creates volumes of another size or class than the spec requests. */
@@ -267,7 +299,7 @@ final class NodeResources {
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
                 .withLabels(withOwn(spec.podLabels()))
-                .withAnnotations(spec.podAnnotations())
+                .withAnnotations(podAnnotations())
                 .endMetadata()
                 .withNewSpec()
                 .withServiceAccountName(names.serviceAccount())
@@ -336,6 +368,15 @@ final class NodeResources {
                 .addAllToVolumes(security.volumes())
                 .endSpec()
                 .build();
+    }
+
+    private Map<String, String> podAnnotations() {
+        Map<String, String> annotations = new HashMap<>(cluster.getSpec().podAnnotations());
+        List<String> certificateNames = cluster.getSpec().securityOrDefault().certificateNames();
+        if (!certificateNames.isEmpty()) {
+            annotations.put(CERTIFICATE_NAMES, String.join(",", certificateNames));
+        }
+        return annotations;
     }
 
     /** The labels of a person, and the operator's own, which select objects and so take precedence. */

@@ -124,6 +124,14 @@ final class NodeSecurity {
                 .endItem()
                 .endConfigMap()
                 .endSource()
+                .addNewSource()
+                .withNewDownwardAPI()
+                .addNewItem()
+                .withPath("namespace")
+                .withNewFieldRef("v1", "metadata.namespace")
+                .endItem()
+                .endDownwardAPI()
+                .endSource()
                 .endProjected()
                 .build();
     }

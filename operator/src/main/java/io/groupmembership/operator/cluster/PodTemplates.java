@@ -26,9 +26,13 @@ final class PodTemplates {
     /** @param revisions of the StatefulSet, by name */
     PodTemplates(Optional<StatefulSet> statefulSet, Function<String, Optional<ControllerRevision>> revisions) {
         // if its controller has not processed the last change yet, there is no revision for it
-        this.statefulSet = statefulSet.filter(set -> set.getStatus() != null
-                && set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration()));
+        this.statefulSet = statefulSet.filter(PodTemplates::isObserved);
         this.revisions = revisions;
+    }
+
+    static boolean isObserved(StatefulSet set) {
+        return set.getStatus() != null
+                && set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration());
     }
 
     boolean isOutdated(Pod pod) {

@@ -98,10 +98,15 @@ final class StepExecution {
             case ClusterStep.DropClaim claim -> sight.claim(claim.ordinal()).ifPresent(this::delete);
             case ClusterStep.DropStatefulSet _ -> sight.statefulSet().ifPresent(this::delete);
             case ClusterStep.RecordIdentity identity ->
-                createOnly(seen.names(), new ClusterIdentity(UUID.randomUUID().toString(), identity.founder(), 0));
+                createOnly(
+                        seen.names(),
+                        seen.names().identitySecret(0),
+                        new ClusterIdentity(
+                                UUID.randomUUID().toString(), identity.founder(), identity.recoveryEpoch()));
             case ClusterStep.RecordRecovery recovery ->
                 createOnly(
                         seen.names(),
+                        seen.names().identitySecret(recovery.recoveryEpoch()),
                         new ClusterIdentity(
                                 seen.identity().orElseThrow().clusterId(),
                                 recovery.survivor(),
@@ -149,11 +154,11 @@ final class StepExecution {
     }
 
     /** Fails if it exists, so that two operators can't both create one. */
-    private void createOnly(ClusterNames names, ClusterIdentity identity) {
+    private void createOnly(ClusterNames names, String name, ClusterIdentity identity) {
         Secret secret = new SecretBuilder()
                 .withNewMetadata()
                 .withNamespace(names.namespace())
-                .withName(names.identitySecret(identity.recoveryEpoch()))
+                .withName(name)
                 .withLabels(names.labelsWithoutOwner())
                 .endMetadata()
                 .withType(ApiGroup.NAME + "/cluster-identity")
@@ -185,7 +190,7 @@ final class StepExecution {
                 .delete();
     }
 
-    private static String leaderAddress(ClusterObserver.Observed sight) throws IOException {
+    static String leaderAddress(ClusterObserver.Observed sight) throws IOException {
         return address(
                 sight,
                 sight.observation()

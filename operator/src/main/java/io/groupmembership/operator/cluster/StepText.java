@@ -35,7 +35,9 @@ final class StepText {
             case ClusterStep.DropClaim claim ->
                 "delete the claim of node " + claim.ordinal() + ", which never had a volume";
             case ClusterStep.DropStatefulSet _ -> "delete the StatefulSet, because the spec requests other volumes";
-            case ClusterStep.RecordIdentity identity -> "found the cluster on " + identity.founder();
+            case ClusterStep.RecordIdentity identity ->
+                "found the cluster on " + identity.founder()
+                        + (identity.recoveryEpoch() > 0 ? ", from its backup" : "");
             case ClusterStep.Form form ->
                 "tell " + form.nodeId() + (form.founder() ? " to found the cluster" : " which cluster it belongs to");
             case ClusterStep.RecordRecovery recovery ->

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClusterRotationTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final ClusterHolders HOLDERS = new ClusterHolders("shop", "main");
-    private static final CertificateTerms NODE_TERMS = UsualTerms.of(HOLDERS.nodes());
+    private static final CertificateTerms NODE_TERMS = UsualTerms.of(HOLDERS.nodes(List.of()));
     private static final CertificateTerms OPERATOR_TERMS = UsualTerms.of(ClusterHolders.operator());
     private static final CertificateIssuer ISSUER = new CertificateIssuer(NODE_TERMS);
     private static final KeyedCertificate OLD = ISSUER.authority(START);
@@ -64,9 +64,33 @@ class ClusterRotationTest {
 
     @Test
     void aNodesCertificateNamesEveryNodeAndTheServiceOfAll() {
-        assertThat(HOLDERS.nodes().dnsNames())
+        assertThat(HOLDERS.nodes(List.of()).dnsNames())
                 .contains("*.main-nodes.shop.svc", "main.shop.svc", "main.shop.svc.cluster.local");
-        assertThat(nodes(OLD).accepted(List.of(OLD.certificate()), HOLDERS.nodes(), START))
+        assertThat(nodes(OLD).accepted(List.of(OLD.certificate()), HOLDERS.nodes(List.of()), START))
                 .isTrue();
+    }
+
+    @Test
+    void namesOfTheSpecAreAddedAndRemovedButWaitForANewCaToBeTrusted() {
+        CertificateTerms more = UsualTerms.of(HOLDERS.nodes(List.of("groups.example.com", "10.0.0.7")));
+        Serving withMore = new Serving(new CertificateIssuer(more).serving(OLD, START), List.of(OLD.certificate()));
+        Authority trusted = new Authority(OLD, List.of(), Optional.of(START));
+        Authority rotating = new Authority(NEW, List.of(OLD.certificate()), Optional.of(START));
+
+        assertThat(more.holder().hosts()).contains("main", "main.shop");
+        assertThat(next(nodes(OLD), trusted, more)).isEqualTo(new CertificateStep.IssueServing());
+        assertThat(next(withMore, trusted, more)).isInstanceOf(CertificateStep.Wait.class);
+        assertThat(next(withMore, trusted, NODE_TERMS)).isEqualTo(new CertificateStep.IssueServing());
+        assertThat(next(nodes(OLD), rotating, more)).isInstanceOf(CertificateStep.WriteServingBundle.class);
+    }
+
+    private static CertificateStep next(Serving served, Authority authority, CertificateTerms terms) {
+        return CertificateStep.next(
+                new CertificateStep.CertificateState(
+                        new Stored.Present<>(authority.bundle()),
+                        new Stored.Present<>(served),
+                        new Stored.Present<>(authority)),
+                START,
+                terms);
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** The operator as the client of a server that demands a certificate, at an address that no certificate names. */
 class NodeTlsTest {
     private static final CertificateIssuer NODES =
-            new CertificateIssuer(UsualTerms.of(new ClusterHolders("shop", "main").nodes()));
+            new CertificateIssuer(UsualTerms.of(new ClusterHolders("shop", "main").nodes(List.of())));
     private static final CertificateIssuer OPERATORS = new CertificateIssuer(UsualTerms.of(ClusterHolders.operator()));
 
     private final Instant now = Instant.now();

@@ -132,6 +132,26 @@ class ClusterPlanTest {
         }
 
         @Test
+        void aClusterThatStartsFromABackupIsFoundedOnceItsFirstNodeHasOne() {
+            Seen seen = Seen.wanting(3).replicas(3).startingFromBackup();
+
+            waits(seen.unformed("0a").next(), "WaitingForBackup", "gm restore FILE --kubernetes default/demo");
+            assertThat(seen.atEpoch(4).unformed("0a").next()).isEqualTo(new RecordIdentity(Seen.peerId("0a"), 4));
+            assertThat(three(3).startingFromBackup().next()).isEqualTo(new Done());
+        }
+
+        @Test
+        void aFounderThatIsNotElectedYetHasLostNoQuorum() {
+            Seen seen = Seen.wanting(3)
+                    .replicas(3)
+                    .foundedOn("0a")
+                    .configuration("", "0a")
+                    .running("0a");
+
+            waits(seen.forming().next(), "NodesStarting", "0 of 1 nodes are active");
+        }
+
+        @Test
         void theFirstNodeIsAwaited() {
             waits(Seen.wanting(3).replicas(3).silent(0).unformed("1b").next(), "NodesStarting", "demo-0");
         }
@@ -139,7 +159,7 @@ class ClusterPlanTest {
         @Test
         void itsVolumeIsWrittenDownBeforeAnythingIsFormed() {
             assertThat(Seen.wanting(3).replicas(3).unformed("0a").unformed("1b").next())
-                    .isEqualTo(new RecordIdentity(Seen.peerId("0a")));
+                    .isEqualTo(new RecordIdentity(Seen.peerId("0a"), 0));
         }
 
         @Test

@@ -36,6 +36,26 @@ class ClusterReportTest {
     }
 
     @Test
+    void aClusterIsNotReadyUntilItsObjectsAreThoseOfTheSpec() {
+        assertThat(condition(running(), GroupMembershipClusterStatus.READY).getStatus())
+                .isEqualTo("True");
+        assertThat(condition(running().withChangedSpec(), GroupMembershipClusterStatus.READY)
+                        .getStatus())
+                .isEqualTo("False");
+    }
+
+    @Test
+    void aClusterWithoutPodsHasLostItsQuorumUnlessItIsNew() {
+        Seen stopped = Seen.wanting(3).replicas(0).foundedOn("0a");
+
+        assertThat(condition(stopped, GroupMembershipClusterStatus.QUORUM_LOST).getStatus())
+                .isEqualTo("True");
+        assertThat(condition(stopped.forming(), GroupMembershipClusterStatus.QUORUM_LOST)
+                        .getStatus())
+                .isEqualTo("False");
+    }
+
+    @Test
     void aNodeThatDoesNotAnswerKeepsItsVote() {
         Seen seen = running().silent(0).silent(3);
 

@@ -31,6 +31,9 @@ final class Seen {
     private final Set<Integer> unbound = new HashSet<>();
     private final Set<Integer> small = new HashSet<>();
     private boolean otherClaims;
+    private boolean startsFromBackup;
+    private boolean specApplied = true;
+    private boolean wasFormed = true;
 
     private Seen(int wanted) {
         this.wanted = wanted;
@@ -83,6 +86,23 @@ final class Seen {
 
     Seen withoutHeartbeatSecret() {
         hasHeartbeatSecret = false;
+        return this;
+    }
+
+    Seen startingFromBackup() {
+        startsFromBackup = true;
+        return this;
+    }
+
+    /** The StatefulSet is that of an earlier spec. */
+    Seen withChangedSpec() {
+        specApplied = false;
+        return this;
+    }
+
+    /** The status has never said that the cluster is formed. */
+    Seen forming() {
+        wasFormed = false;
         return this;
     }
 
@@ -313,6 +333,9 @@ final class Seen {
                 new ClusterNames("default", "demo"),
                 wanted,
                 deletesVolumes,
+                startsFromBackup,
+                specApplied,
+                wasFormed,
                 recoverFrom,
                 identity,
                 hasHeartbeatSecret,

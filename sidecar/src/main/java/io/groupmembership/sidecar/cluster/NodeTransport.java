@@ -31,9 +31,20 @@ public final class NodeTransport {
     private final Optional<Path> authorities;
     private final Optional<Path> tokenFile;
     private final boolean isToNodes;
+    private final Optional<String> serverName;
 
     private NodeTransport(
             Optional<SSLContext> context, Optional<Path> authorities, Optional<Path> tokenFile, boolean isToNodes) {
+        this(context, authorities, tokenFile, isToNodes, Optional.empty());
+    }
+
+    private NodeTransport(
+            Optional<SSLContext> context,
+            Optional<Path> authorities,
+            Optional<Path> tokenFile,
+            boolean isToNodes,
+            Optional<String> serverName) {
+        this.serverName = serverName;
         this.isToNodes = isToNodes;
         this.context = context;
         this.authorities = authorities;
@@ -72,13 +83,19 @@ public final class NodeTransport {
         }
     }
 
+    /** @param name the name that certificates must have; if empty, the host of the node's URL */
+    public NodeTransport withServerName(Optional<String> name) {
+        return new NodeTransport(context, authorities, tokenFile, isToNodes, name);
+    }
+
     /** Returns the connection for writing requests, after the TLS handshake. */
     Socket secured(Socket connected, HostPort node) throws IOException {
         if (context.isEmpty()) {
             return connected;
         }
-        SSLSocket socket =
-                (SSLSocket) context.get().getSocketFactory().createSocket(connected, node.host(), node.port(), true);
+        SSLSocket socket = (SSLSocket) context.get()
+                .getSocketFactory()
+                .createSocket(connected, serverName.orElse(node.host()), node.port(), true);
         SSLParameters parameters =
                 isToNodes ? ReloadingTls.limited(socket.getSSLParameters()) : socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

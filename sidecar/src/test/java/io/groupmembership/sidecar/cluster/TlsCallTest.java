@@ -268,4 +268,22 @@ class TlsCallTest {
 
         assertThatThrownBy(() -> reading.get(5, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
     }
+
+    @Test
+    void aServerNameTakesThePlaceOfTheHost() throws Exception {
+        write(
+                "service",
+                authority,
+                CertificateRequest.node("demo", List.of("demo.shop.svc"), List.of(), LONG.multipliedBy(60)));
+        NodeTransport named = transport(agent()).withServerName(Optional.of("demo.shop.svc"));
+
+        try (SSLServerSocket service = listening("service");
+                HttpCall call = call(service, named)) {
+            var _ = answers(service);
+            call.send(NodeRequest.get("/x"), LONG, LONG);
+            assertThat(call.status()).isEqualTo(200);
+        }
+        var _ = answers(server);
+        failsWith(server, named, "is for other names");
+    }
 }

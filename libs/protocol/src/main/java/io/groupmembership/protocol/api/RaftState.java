@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param self the node as a peer, with the addresses that it gives to others; null from a node of an older version
  * @param contents null from a node of an older version, while the node has no Raft server, and while its state changes
  * @param stall null if the node makes progress or is idle, and from a node of an older version
- * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume
+ * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
+ *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
 public record RaftState(
         String clusterId,

@@ -16,6 +16,7 @@ final class KvStore {
     private final TreeMap<String, KvEntry> entries = new TreeMap<>();
     private long lastVersion;
     private long bytes;
+    private int keptMembers;
 
     KvStore(long lastVersion) {
         this.lastVersion = lastVersion;
@@ -58,6 +59,7 @@ final class KvStore {
     void remove(String key) {
         KvEntry before = entries.remove(key);
         bytes -= before == null ? 0 : size(key, before.value());
+        keptMembers -= before != null && KeptTable.isKey(key) ? 1 : 0;
     }
 
     Result delete(Command.KvDelete delete) {
@@ -83,6 +85,7 @@ final class KvStore {
     void restore(String key, KvEntry entry) {
         KvEntry before = entries.put(key, entry);
         bytes += size(key, entry.value()) - (before == null ? 0 : size(key, before.value()));
+        keptMembers += before == null && KeptTable.isKey(key) ? 1 : 0;
     }
 
     /** Gives all values new versions above this one, in the order of keys. Later versions are larger too. */
@@ -101,6 +104,11 @@ final class KvStore {
 
     int size() {
         return entries.size();
+    }
+
+    /** The number of keys that clients have written. */
+    int keysOfClients() {
+        return entries.size() - keptMembers;
     }
 
     Map<String, KvEntry> all() {

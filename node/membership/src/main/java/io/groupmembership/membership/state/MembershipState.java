@@ -214,9 +214,9 @@ public final class MembershipState {
         return tables.groups().size();
     }
 
-    /** The number of keys with a value. */
+    /** The number of keys with a value, without the entries of kept members. */
     public int keyCount() {
-        return tables.store().size();
+        return tables.store().keysOfClients();
     }
 
     /** The current view; empty if the group does not exist. */

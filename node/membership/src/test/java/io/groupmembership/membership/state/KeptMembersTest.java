@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -73,6 +74,19 @@ class KeptMembersTest {
         join(kept().spec());
         assertThat(standing()).isEqualTo(Status.IN);
         assertThat(cluster.state().member(PAYMENTS, "a").orElseThrow().spec()).isEqualTo(spec);
+    }
+
+    @Test
+    void aKeptMemberIsNotCountedAsAKey() {
+        cluster.apply(new Command.KvPut("default/colour", new byte[] {1}, new KvCondition.Always()));
+        join(spec);
+
+        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        assertThat(cluster.state().keyCount()).isOne();
+
+        cluster.apply(KeptMembers.forget(PAYMENTS, "a"));
+        assertThat(cluster.state().keyCount()).isOne();
     }
 
     @Test

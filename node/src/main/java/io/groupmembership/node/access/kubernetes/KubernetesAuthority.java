@@ -41,8 +41,11 @@ public final class KubernetesAuthority implements Authority {
     private final QuestionCache<Pod, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
 
+    /** Empty if it is unknown. */
+    private final String ownNamespace;
+
     /**
-     * @param credentials a directory with the files token and ca.crt, as in a pod
+     * @param credentials a directory with the files token, ca.crt and perhaps namespace, as in a pod
      * @param allowedNamespaces a label selector of the namespaces whose pods may join; empty: all
      * @param clock nanoseconds
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
@@ -50,6 +53,7 @@ public final class KubernetesAuthority implements Authority {
     public KubernetesAuthority(URI server, Path credentials, Optional<String> allowedNamespaces, LongSupplier clock) {
         this.server = new ApiServer(server, credentials);
         this.allowedNamespaces = allowedNamespaces;
+        this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);
         callers = new QuestionCache<>(
                 MAX_ANSWERS,
@@ -112,8 +116,15 @@ public final class KubernetesAuthority implements Authority {
                 new Wish(caller.id(), caller.groups(), wanted),
                 () -> server.post(
                                 "/apis/authorization.k8s.io/v1/subjectaccessreviews",
-                                Questions.subjectAccessReview(caller, wanted))
+                                Questions.subjectAccessReview(caller, scoped(wanted)))
                         .thenApply(Questions::decision));
+    }
+
+    /** The right to backups counts in the nodes' namespace. Otherwise it could only be granted for all clusters. */
+    private Attributes scoped(Attributes wanted) {
+        return wanted.resource().equals("backups")
+                ? new Attributes(wanted.verb(), wanted.resource(), ownNamespace, wanted.name())
+                : wanted;
     }
 
     @Override

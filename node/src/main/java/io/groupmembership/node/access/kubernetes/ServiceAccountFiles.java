@@ -24,6 +24,15 @@ record ServiceAccountFiles(String token, String ca) {
                 Files.readString(directory.resolve("token")).strip(), Files.readString(directory.resolve("ca.crt")));
     }
 
+    /** The pod's namespace; empty if the directory does not have that file, as with older operators. */
+    static String namespace(Path directory) {
+        try {
+            return Files.readString(directory.resolve("namespace")).strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
     /** Trusts only these certificate authorities. */
     SSLContext sslContext() throws IOException {
         try {

@@ -7,10 +7,10 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.Policy;
 
 /** Validates a policy before it is proposed. Absent fields get their defaults. */
-final class PolicyValidation {
+public final class PolicyValidation {
     private PolicyValidation() {}
 
-    static GroupPolicy policy(Policy request, ClusterTiming timing) {
+    public static GroupPolicy policy(Policy request, ClusterTiming timing) {
         GroupPolicy policy = policy(request);
         timing.refuses(policy).ifPresent(why -> {
             throw Problems.invalidField("intervalMillis", "and misses do not fit this cluster: " + why);

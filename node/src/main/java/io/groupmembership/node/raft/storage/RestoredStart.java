@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.storage;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Restoration;
@@ -30,7 +31,7 @@ import java.util.UUID;
  *
  * <p>The vote is written last, and marks the storage as complete. A start that was interrupted before that is repeated.
  */
-final class RestoredStart {
+public final class RestoredStart {
     /** Not 0: Ratis assumes that a peer in term 0 has lost its log, and ignores its vote. */
     private static final long TERM = 1;
 
@@ -53,7 +54,7 @@ final class RestoredStart {
         }
         MembershipState state;
         try {
-            state = read(backup);
+            state = read(backup, identity.clusterId(), restored);
         } catch (BackupException | CorruptDataException e) {
             throw new DamagedDataException(
                     "the backup " + backup + " " + e.getMessage() + ": restore it into another directory", e);
@@ -74,18 +75,53 @@ final class RestoredStart {
         DurableFile.sync(group);
     }
 
-    private MembershipState read(Path backup) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(backup), 1 << 16)) {
+    /**
+     * Checks that a new cluster can begin from a backup.
+     *
+     * @throws BackupException if it can't
+     */
+    public static VolumeIdentity.Restored check(Path backup, long recoveryEpoch, long nowMillis) throws IOException {
+        try (InputStream in = open(backup)) {
+            VolumeIdentity.Restored restored =
+                    new VolumeIdentity.Restored(header(in).snapshotSha256(), recoveryEpoch, nowMillis);
+            var _ = read(backup, UUID.randomUUID(), restored);
+            return restored;
+        } catch (CorruptDataException e) {
+            throw new BackupException("can't be restored: " + e.getMessage());
+        }
+    }
+
+    private static InputStream open(Path backup) throws IOException {
+        return new BufferedInputStream(Files.newInputStream(backup), 1 << 16);
+    }
+
+    private static BackupHeader header(InputStream in) throws IOException {
+        try {
             BackupHeader header = new ObjectMapper().readValue(BackupFrame.readHead(in), BackupHeader.class);
+            if (header == null || header.snapshotSha256() == null || header.clusterId() == null) {
+                throw new BackupException("has an incomplete header");
+            }
+            return header;
+        } catch (JsonProcessingException e) {
+            throw new BackupException("has an unreadable header: a newer version wrote it");
+        }
+    }
+
+    private static MembershipState read(Path backup, UUID clusterId, VolumeIdentity.Restored restored)
+            throws IOException {
+        try (InputStream in = open(backup)) {
+            BackupHeader header = header(in);
             if (!header.snapshotSha256().equals(restored.snapshotSha256())) {
                 throw new BackupException("is not the one that this cluster begins from");
             }
-            ByteArrayOutputStream snapshot = new ByteArrayOutputStream(Math.toIntExact(header.snapshotBytes()));
+            // the header is not checked against the file yet
+            ByteArrayOutputStream snapshot =
+                    new ByteArrayOutputStream(Math.toIntExact(Math.min(header.snapshotBytes(), Files.size(backup))));
             BackupFrame.copySnapshot(in, header, snapshot);
             byte[] bytes = snapshot.toByteArray();
             MembershipState state =
                     Snapshot.read(new ByteArrayInputStream(bytes), bytes.length, UUID.fromString(header.clusterId()));
-            return Restoration.of(state, identity.clusterId(), restored.recoveryEpoch(), restored.atMillis());
+            return Restoration.of(state, clusterId, restored.recoveryEpoch(), restored.atMillis());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new BackupException("can't be restored: " + e.getMessage());
         }

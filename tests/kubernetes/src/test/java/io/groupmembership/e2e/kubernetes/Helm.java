@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 /** The helm that tests/kubernetes/helm builds, or the one that {@code GM_HELM} names. It runs on this machine. */
 final class Helm {
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
-    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private final String program = Kubernetes.run(
                     BUILD_LIMIT,
@@ -22,7 +21,7 @@ final class Helm {
     /** Runs helm, and returns what it printed; fails where it fails. */
     String run(String... arguments) {
         return Kubernetes.run(
-                LIMIT,
+                Namespace.PATIENCE.plusMinutes(1),
                 Stream.concat(Stream.of(program), Arrays.stream(arguments)).toArray(String[]::new));
     }
 

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,8 @@ class HelmIT {
         assertThat(endpoint.at("/tlsConfig/serverName").asText()).isEqualTo("demo.shop.svc");
         assertThat(endpoint.findValuesAsText("name")).containsOnly("demo-metrics-tls");
         assertThat(endpoint.findValuesAsText("replacement")).containsExactly("groupmembership", "shop/demo");
+        // Argo CD would report a default that the API server adds as a difference
+        assertThat(endpoint.findValuesAsText("action")).containsExactly("replace", "replace");
     }
 
     /** An alert on a name that nobody has would never fire. */
@@ -183,6 +186,73 @@ class HelmIT {
 
         before.keySet().removeAll(List.of(OPERATOR, WEBHOOK));
         assertThat(after).isNotEmpty().isEqualTo(before);
+    }
+
+    @Test
+    void eachImageCanHaveAReferenceOfItsOwn() {
+        String digest = "@sha256:" + "0".repeat(64);
+        Map<String, JsonNode> charts = objects(system(
+                "--set",
+                "image.tag=1.2.3,image.operator=mirror/gm-operator" + digest + ",image.node=mirror/gm-node:1"
+                        + digest));
+
+        JsonNode container = container(charts, OPERATOR);
+        assertThat(container.path("image").asText()).isEqualTo("mirror/gm-operator" + digest);
+        assertThat(container.path("env").findValuesAsText("value"))
+                .contains("mirror/gm-node:1" + digest, "groupmembership/sidecar:1.2.3");
+        assertThatThrownBy(() -> system("--set", "image.node=node@sha256:abc")).hasMessageContaining("node");
+    }
+
+    @Test
+    void variablesAreAddedButReplaceNoneOfTheChart() {
+        Map<String, JsonNode> charts =
+                objects(system("--set", "operator.env[0].name=GM_CERTIFICATE_LIFE,operator.env[0].value=30d"));
+
+        assertThat(container(charts, OPERATOR).path("env").findValuesAsText("value"))
+                .contains("controller", "30d");
+        assertThat(container(charts, WEBHOOK)).isEqualTo(container(objects(system()), WEBHOOK));
+        assertThatThrownBy(() -> system("--set", "webhook.env[0].name=GM_ROLE,webhook.env[0].value=controller"))
+                .hasMessageContaining("webhook.env: GM_ROLE is already set");
+    }
+
+    private static JsonNode container(Map<String, JsonNode> objects, String deployment) {
+        return Objects.requireNonNull(objects.get(deployment)).at("/spec/template/spec/containers/0");
+    }
+
+    @Test
+    void theChartWorksAsASubchartWithACondition(@TempDir Path parent) throws IOException {
+        Files.writeString(parent.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: platform
+                version: 1.0.0
+                dependencies: [{name: groupmembership, version: "%s", alias: gm, condition: gm.enabled}]
+                """.formatted(System.getProperty("gm.version")));
+        helm.run(
+                "package",
+                Helm.chart("groupmembership"),
+                "--destination",
+                parent.resolve("charts").toString());
+
+        assertThat(objects(helm.template(parent.toString(), SYSTEM, "--set", "gm.enabled=true,global.team=a")))
+                .isEqualTo(objects(system()));
+        assertThat(helm.template(parent.toString(), SYSTEM, "--set", "gm.enabled=false"))
+                .isBlank();
+    }
+
+    /** Flux leaves out symbolic links when it reads a Git repository. */
+    @ParameterizedTest
+    @ValueSource(strings = {"groupmembership", "groupmembership-crds"})
+    void aChartWithoutItsLinksFailsInsteadOfInstallingNothing(String chart, @TempDir Path copy) throws IOException {
+        Path source = Path.of(Helm.chart(chart));
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file :
+                    files.skip(1).filter(file -> !Files.isSymbolicLink(file)).toList()) {
+                Files.copy(file, copy.resolve(source.relativize(file)));
+            }
+        }
+
+        assertThatThrownBy(() -> helm.template(copy.toString(), SYSTEM))
+                .hasMessageContaining("install the packaged chart");
     }
 
     @Test

@@ -11,6 +11,9 @@ import io.groupmembership.cli.certs.CertificateSet;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.e2e.client.Started;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,11 +112,17 @@ class PrometheusIT {
             assertThat(prometheus.query(figure)).as(figure).isNotEmpty();
         }
 
-        // and each panel shows something
+        // and each panel shows something, but nothing of another Java application
+        await("the other application has a rate")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> !prometheus
+                        .query("rate(http_server_requests_seconds_count{job='other'}[1m])")
+                        .isEmpty());
         for (String query : queriesOfTheDashboard()) {
             await(query)
                     .atMost(ProcessCluster.LIMIT)
                     .until(() -> !prometheus.query(query).isEmpty());
+            assertThat(prometheus.query(query).toString()).as(query).doesNotContain("\"other\"");
         }
 
         // and each alert says what to do
@@ -137,6 +146,39 @@ class PrometheusIT {
                 .until(
                         () -> prometheus.query(nodeDown).findValuesAsText("instance"),
                         List.of(address(cluster, killed))::equals);
+    }
+
+    @Test
+    void onlyTheSampledRequestsAreTraced() throws Exception {
+        TraceCollector traces = Started.add(TraceCollector.start());
+        ProcessCluster cluster = ProcessCluster.create(
+                directory.resolve("sampling"),
+                "-Dgm.traces=" + traces.url(),
+                "-Dquarkus.otel.traces.sampler.arg=0",
+                "-Dquarkus.otel.resource.attributes=team=payments");
+        // one node is enough for this request
+        String node = cluster.nodeIds().getFirst();
+        cluster.start(node);
+
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest unsampled = HttpRequest.newBuilder(cluster.url(node).resolve("/v1/raft"))
+                    .header("User-Agent", "without-a-parent")
+                    .build();
+            HttpRequest sampled = HttpRequest.newBuilder(unsampled.uri())
+                    .header("User-Agent", "with-a-parent")
+                    .header("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01")
+                    .build();
+            await("the node answers")
+                    .atMost(ProcessCluster.LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> http.send(unsampled, BodyHandlers.discarding()).statusCode() == 200);
+            http.send(sampled, BodyHandlers.discarding());
+        }
+
+        await("the sampled request")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> traces.contain("with-a-parent", "service.instance.id", "payments"));
+        assertThat(traces.contain("without-a-parent")).isFalse();
     }
 
     /** By these the nodes speak TLS; the policy makes them ask who calls. */
@@ -186,6 +228,15 @@ class PrometheusIT {
                     static_configs:
                       - targets: [%s]
                         labels: {gm_cluster: local}
+                  - job_name: other
+                    metrics_path: /q/metrics
+                    scheme: https
+                    tls_config: %s
+                    static_configs:
+                      - targets: ["%s"]
+                        labels: {instance: other, status: other}
+                    metric_relabel_configs:
+                      - {source_labels: [__name__], regex: "(jvm|http)_.*", action: keep}
                   - job_name: members
                     http_sd_configs: [%s]
                     relabel_configs:
@@ -196,6 +247,8 @@ class PrometheusIT {
                 cluster.nodeIds().stream()
                         .map(nodeId -> "\"" + address(cluster, nodeId) + "\"")
                         .collect(Collectors.joining(", ")),
+                tls,
+                address(cluster, cluster.nodeIds().getFirst()),
                 cluster.nodeIds().stream()
                         .map(cluster::url)
                         .map(url -> "{url: \"%s\", refresh_interval: 1s, tls_config: %s}"
@@ -216,12 +269,12 @@ class PrometheusIT {
         return figures;
     }
 
-    /** With the values that Grafana puts in. */
+    /** With the values that Grafana puts in for all clusters. */
     private static List<String> queriesOfTheDashboard() throws IOException {
         JsonNode dashboard =
                 new ObjectMapper().readTree(MONITORING.resolve("dashboard.json").toFile());
         List<String> queries = dashboard.path("panels").findValuesAsText("expr").stream()
-                .map(query -> query.replace("$gm_cluster", "local").replace("$__rate_interval", "1m"))
+                .map(query -> query.replace("$gm_cluster", ".*").replace("$__rate_interval", "1m"))
                 .toList();
         assertThat(queries).hasSizeGreaterThan(10).noneMatch(query -> query.contains("$"));
         return queries;

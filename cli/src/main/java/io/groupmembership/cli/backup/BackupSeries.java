@@ -1,0 +1,54 @@
+package io.groupmembership.cli.backup;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The backups of {@code gm backup --keep}: files that are named after their time. Other files in the directory stay.
+ *
+ * @param keep how many backups stay
+ */
+record BackupSeries(Path directory, int keep) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern NAME = Pattern.compile("[0-9]{8}T[0-9]{6}Z\\.gmbackup");
+
+    BackupSeries {
+        if (keep < 1) {
+            throw new CliFailure(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new CliFailure(ExitCode.NOT_FOUND, "--keep: " + directory + " is not a directory");
+        }
+    }
+
+    Path file(Instant now) {
+        return directory.resolve(TIME.format(now) + ".gmbackup");
+    }
+
+    /** Deletes the oldest backups, but never the one that was just written: a clock may have been wrong. */
+    void prune(Path written) throws IOException {
+        List<Path> surplus;
+        try (Stream<Path> files = Files.list(directory)) {
+            surplus = files.filter(file ->
+                            NAME.matcher(String.valueOf(file.getFileName())).matches() && !file.equals(written))
+                    .sorted(Comparator.reverseOrder())
+                    .skip(keep - 1L)
+                    .toList();
+        }
+        for (Path file : surplus) {
+            Files.deleteIfExists(file);
+        }
+    }
+}

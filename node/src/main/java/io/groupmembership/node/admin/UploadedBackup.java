@@ -1,0 +1,152 @@
+package io.groupmembership.node.admin;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.node.identity.Formation;
+import io.groupmembership.node.raft.storage.RestoredStart;
+import io.groupmembership.protocol.backup.BackupException;
+import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.RestoreFile;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.protocol.cluster.VolumeIdentity.Restored;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A backup that a node receives while it waits to be formed. If the node is then formed as the founder, its cluster
+ * begins from that backup. The first valid backup counts, and survives a restart: whoever has seen its recovery epoch
+ * can rely on it.
+ */
+final class UploadedBackup {
+    /** Written last: it says that the backup beside it is complete. */
+    private static final String RECORD = "restore.uploaded";
+
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
+    private static final int CHUNK_BYTES = 1 << 16;
+    private static final long MAX_BYTES = 1L << 30;
+
+    private final Path directory;
+    private final Path backup;
+    private final Path record;
+
+    UploadedBackup(Path dataDirectory) {
+        this.directory = dataDirectory;
+        this.backup = dataDirectory.resolve(VolumeIdentity.BACKUP_FILE_NAME);
+        this.record = dataDirectory.resolve(RECORD);
+    }
+
+    /** The recovery epoch of the cluster that would begin from it; 0 if there is no backup. */
+    long recoveryEpoch() throws IOException {
+        return held().map(Restored::recoveryEpoch).orElse(0L);
+    }
+
+    private Optional<Restored> held() throws IOException {
+        return Files.exists(record)
+                ? Optional.of(new ObjectMapper().readValue(record.toFile(), Restored.class))
+                : Optional.empty();
+    }
+
+    /**
+     * Keeps a backup; durable when this returns. Receiving the same one again changes nothing.
+     *
+     * @throws io.groupmembership.node.http.ProblemException 400 if no cluster can begin from it, 409 if there is another
+     */
+    void receive(InputStream body, long recoveryEpoch) throws IOException {
+        Path draft = backup.resolveSibling(backup.getFileName() + ".part");
+        try {
+            copy(body, draft);
+            Restored received = RestoredStart.check(draft, recoveryEpoch, System.currentTimeMillis());
+            Optional<Restored> held = held();
+            if (held.isEmpty()) {
+                DurableFile.sync(draft);
+                Files.move(draft, backup, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                DurableFile.sync(directory);
+                DurableFile.replace(record, new ObjectMapper().writeValueAsBytes(received));
+            } else if (!held.get().snapshotSha256().equals(received.snapshotSha256())
+                    || held.get().recoveryEpoch() != recoveryEpoch) {
+                throw Problems.conflict("refused", "this node already has another backup, or another recovery epoch");
+            }
+        } catch (BackupException e) {
+            throw Problems.invalidField("backup", String.valueOf(e.getMessage()));
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    private static void copy(InputStream body, Path draft) throws IOException {
+        Files.deleteIfExists(draft);
+        Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try (OutputStream out = Files.newOutputStream(draft)) {
+            long bytes = 0;
+            for (byte[] chunk = next(body); chunk.length > 0; chunk = next(body)) {
+                bytes += chunk.length;
+                if (bytes > MAX_BYTES) {
+                    throw Problems.bodyTooLarge(MAX_BYTES);
+                }
+                out.write(chunk);
+            }
+        }
+    }
+
+    /** The JDK's server has no time limit for reads, but an interrupt closes the connection. */
+    private static byte[] next(InputStream body) throws IOException {
+        FutureTask<byte[]> read = new FutureTask<>(() -> body.readNBytes(CHUNK_BYTES));
+        Thread.startVirtualThread(read);
+        try {
+            return read.get(SILENCE_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the upload has stopped", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        } finally {
+            read.cancel(true);
+        }
+    }
+
+    /**
+     * Call this before the volume is formed. A founder starts as if gm restore had made its directory. Any other node
+     * gets its state from the cluster, and discards the backup.
+     *
+     * @throws io.groupmembership.node.http.ProblemException 409 if the founder would lose its backup
+     */
+    void beforeForming(Formation formation, ClusterFile.Node self) throws IOException {
+        Optional<Restored> held = held();
+        Path restoreFile = directory.resolve(RestoreFile.FILE_NAME);
+        if (held.isEmpty() || !formation.founder()) {
+            for (Path file : List.of(record, restoreFile, backup)) {
+                Files.deleteIfExists(file);
+            }
+            return;
+        }
+        if (held.get().recoveryEpoch() != formation.recoveryEpoch()) {
+            throw Problems.conflict(
+                    "refused",
+                    "this node has a backup, and can only found a cluster of recovery epoch "
+                            + held.get().recoveryEpoch());
+        }
+        ClusterFile cluster = new ClusterFile(formation.clusterId(), formation.clusterName(), List.of(self));
+        DurableFile.replace(
+                restoreFile, new ObjectMapper().writeValueAsBytes(new RestoreFile(self.nodeId(), cluster, held.get())));
+    }
+
+    /** Call this once the volume is formed. The first start deletes the other files. */
+    void afterForming() {
+        // a record that stays does no harm: only a node that waits reads it
+        boolean _ = record.toFile().delete();
+    }
+}
