@@ -2,6 +2,8 @@ package io.groupmembership.operator.evidence;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.evidence.EvidenceDecision.Look;
 import io.groupmembership.operator.group.follow.GroupKey;
@@ -11,7 +13,6 @@ import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
 import io.groupmembership.protocol.api.Problem;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ final class EvidenceApi {
         ended.forEach(one ->
                 members.add(new EvidenceRequest.Ended(one.memberId(), one.incarnation(), one.failed(), one.detail())));
         byte[] body = JSON.writeValueAsBytes(new EvidenceRequest(ApiGroup.OPERATOR, members));
-        return node.ask(path(group) + path, post(body), EvidenceApi::removed);
+        return node.ask(request(group, path, body), EvidenceApi::removed);
     }
 
     /**
@@ -68,29 +69,24 @@ final class EvidenceApi {
             throws IOException, InterruptedException {
         byte[] body =
                 JSON.writeValueAsBytes(Map.of("memberId", name, "address", address.toString(), "metadata", metadata));
-        return node.ask(path(group) + "/pods", post(body), response -> {
-            if (response.status() == 200 || response.status() == 201) {
+        return node.ask(request(group, "/pods", body), answer -> {
+            if (answer.status() == 200 || answer.status() == 201) {
                 return Optional.empty();
             }
-            Problem problem = JSON.readValue(response.body(), Problem.class);
-            if (problem.type().equals(Problem.TYPE_PREFIX + "not-found")) {
+            if (answer.code().equals("not-found")) {
                 throw new UnknownPath("the nodes run an older release: upgrade them");
             }
-            if (response.status() == 429 || response.status() >= 500) {
-                throw new IOException(problem.detail());
+            String why = answer.problem().map(Problem::detail).orElseGet(answer::described);
+            if (answer.status() == 429 || answer.status() >= 500) {
+                throw new IOException(why);
             }
-            return Optional.of(problem.detail());
+            return Optional.of(why);
         });
     }
 
-    private static String path(GroupKey group) {
-        return "/v1/namespaces/" + group.namespace() + "/groups/" + group.name();
-    }
-
-    private static HttpRequest.Builder post(byte[] body) {
-        return HttpRequest.newBuilder()
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+    private static Request request(GroupKey group, String path, byte[] body) {
+        return new Request(
+                "POST", "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + path, Map.of(), body);
     }
 
     /** The node's version is too old for the request; another node may have a newer one. */
@@ -102,13 +98,13 @@ final class EvidenceApi {
         }
     }
 
-    private static int removed(AnyNode.Response response) throws IOException {
-        if (response.status() == 404) {
-            throw new UnknownPath(response.node() + " does not check pods");
+    private static int removed(Answer answer) throws IOException {
+        if (answer.status() == 404) {
+            throw new UnknownPath(answer.server() + " does not check pods");
         }
-        if (response.status() != 200) {
-            throw new IOException(response.node() + " answered with status " + response.status());
+        if (answer.status() != 200) {
+            throw new IOException(answer.server() + " answered with status " + answer.status());
         }
-        return JSON.readValue(response.body(), EvidenceResponse.class).removed();
+        return JSON.readValue(answer.body(), EvidenceResponse.class).removed();
     }
 }

@@ -8,15 +8,9 @@ import io.groupmembership.client.http.Request;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
 /** Asks each node of a cluster at most once, because the operator's work queues repeat what has failed. */
@@ -50,55 +44,5 @@ public final class AnyNode {
                     ? refused.cause()
                     : e;
         }
-    }
-
-    /** A response with its body as text. */
-    public record Response(URI node, int status, String body) {}
-
-    /** Interprets a response. */
-    @FunctionalInterface
-    public interface Reader<T> {
-        /** @throws IOException to try another node */
-        T read(Response response) throws IOException;
-    }
-
-    /** @param request without its URI; its body, if it has one, is JSON */
-    public <T> T ask(String path, HttpRequest.Builder request, Reader<T> reader)
-            throws IOException, InterruptedException {
-        HttpRequest built = request.copy().uri(URI.create("http://node")).build();
-        return ask(
-                new Request(
-                        built.method(),
-                        path,
-                        Map.of(),
-                        built.bodyPublisher().map(AnyNode::bytes).orElse(null)),
-                answer -> reader.read(new Response(
-                        answer.server(), answer.status(), new String(answer.body(), StandardCharsets.UTF_8))));
-    }
-
-    private static byte[] bytes(HttpRequest.BodyPublisher body) {
-        HttpResponse.BodySubscriber<byte[]> all = HttpResponse.BodySubscribers.ofByteArray();
-        body.subscribe(new Flow.Subscriber<ByteBuffer>() {
-            @Override
-            public void onSubscribe(Flow.Subscription subscription) {
-                all.onSubscribe(subscription);
-            }
-
-            @Override
-            public void onNext(ByteBuffer item) {
-                all.onNext(List.of(item));
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                all.onError(failure);
-            }
-
-            @Override
-            public void onComplete() {
-                all.onComplete();
-            }
-        });
-        return all.getBody().toCompletableFuture().join();
     }
 }
