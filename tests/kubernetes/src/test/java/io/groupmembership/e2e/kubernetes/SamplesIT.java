@@ -45,6 +45,9 @@ class SamplesIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("samples")
     void everySampleIsAcceptedAsWritten(Path sample) throws IOException {
+        // a pod is refused without its account, which a dry run does not create
+        namespace.apply("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: dashboard}\n");
+
         assertAccepted(Files.readString(sample));
     }
 
