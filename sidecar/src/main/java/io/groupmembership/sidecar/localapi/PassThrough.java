@@ -127,10 +127,11 @@ final class PassThrough {
         String path;
         try {
             path = PassedPath.of(request.method(), request.path(), own.namespace())
-                    .orElseThrow(() -> new Refusal(
-                            403,
-                            "not-passed",
-                            "the agent passes on only reads of groups, and requests for keys: ask the nodes"));
+                    .orElseThrow(
+                            () -> new Refusal(
+                                    403,
+                                    "not-passed",
+                                    "the agent passes on only GET for groups, and GET, PUT and DELETE for keys: ask the nodes"));
         } catch (IllegalArgumentException e) {
             throw new Refusal(400, "invalid", String.valueOf(e.getMessage()));
         }
