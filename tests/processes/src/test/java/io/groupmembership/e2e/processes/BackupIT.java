@@ -64,8 +64,8 @@ class BackupIT {
         admin = "127.0.0.1:" + cluster.place(cluster.followers().getFirst()).adminPort();
         backup = directory.resolve("cluster.gmbackup");
         String said = done("backup", backup.toString(), "--admin", admin);
-        // the entry of a kept member counts as a key
-        assertThat(said).contains(": cluster local (", "2 groups, 5 members, 3 keys");
+        // the entries of kept members are not the user's keys
+        assertThat(said).contains(": cluster local (", "2 groups, 5 members, 1 key,");
         cluster.killAll();
     }
 
