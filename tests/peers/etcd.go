@@ -47,6 +47,14 @@ func startEtcd(here *workspace) (*etcdCluster, error) {
 
 func (c *etcdCluster) name() string { return "etcd" }
 
+func (c *etcdCluster) endpoints() string {
+	var all []string
+	for _, client := range c.clients[:nodes] {
+		all = append(all, client.Endpoints()...)
+	}
+	return strings.Join(all, ",")
+}
+
 func (c *etcdCluster) put(client int, key string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()

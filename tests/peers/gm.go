@@ -58,7 +58,8 @@ func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error)
 	if kind.firstCompilerOnly {
 		level = "1"
 	}
-	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel="+level)
+	// each node stands for a machine of its own
+	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel="+level, "GM_MACHINE=${gm.node-id}")
 	err := c.runUntilReady(up)
 	var trust *tls.Config
 	if err == nil && kind.secure {

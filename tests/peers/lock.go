@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
-	"strings"
 
 	"github.com/valyala/fasthttp"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -58,11 +57,7 @@ type etcdLock struct{ *etcdCluster }
 func (etcdLock) prepare(string, int) error { return nil }
 
 func (e etcdLock) command(of *copies, _ int, writer []string) *exec.Cmd {
-	var endpoints []string
-	for _, client := range e.clients[:nodes] {
-		endpoints = append(endpoints, client.Endpoints()...)
-	}
-	command := exec.Command(os.Args[0], "etcdctl", "--endpoints", strings.Join(endpoints, ","),
+	command := exec.Command(os.Args[0], "etcdctl", "--endpoints", e.endpoints(),
 		"lock", "--ttl", strconv.Itoa(of.leaseSeconds), of.name, "--")
 	command.Args = append(command.Args, writer...)
 	return command

@@ -39,6 +39,10 @@ func main() {
 		ctlv3.MustStart()
 		return
 	}
+	if len(os.Args) > 3 && os.Args[1] == "zookeeper-lock" {
+		holdZooKeeperLock(os.Args[2], os.Args[3:])
+		return
+	}
 	with, err := parse(os.Args[1:])
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "error: %v: see gm bench peers --help\n", err)
@@ -125,6 +129,9 @@ func compare(with settings) error {
 	}
 	if err == nil && slices.Contains(with.parts, "members") {
 		err = measureMembers(gm, etcd)
+	}
+	if err == nil && slices.Contains(with.parts, "failover") {
+		err = compareHandovers(here, gm, etcd, zooKeeper, with.rounds)
 	}
 	if err == nil && slices.Contains(with.parts, "failover") {
 		err = compareFailover(with.rounds, gm, etcd, zooKeeper)

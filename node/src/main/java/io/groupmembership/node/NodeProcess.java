@@ -16,6 +16,7 @@ import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainText;
+import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.BootClock;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -94,7 +95,8 @@ public class NodeProcess {
                         timing.nodeLeaseMillis()));
         String nodeId = identity.self().nodeId();
         LeaderLoop leading = new LeaderLoop(raft, self(), timing, CLOCK::nanos);
-        PeerMessenger talking = new PeerMessenger(nodeId, new SecureRandom().nextLong(), timing, raft, leading, missed);
+        long bootId = Machine.ofThisProcess(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
+        PeerMessenger talking = new PeerMessenger(nodeId, bootId, timing, raft, leading, missed);
         leaderDuty = leading;
         talk = talking;
         raft.onMessage(talking::hear);

@@ -45,6 +45,9 @@ public interface NodeSettings {
     @WithDefault("500ms")
     Duration tick();
 
+    /** Names what this node fails together with, such as a host or a rack; if absent, the running kernel. */
+    Optional<String> machine();
+
     /**
      * Obsolete and ignored, because all nodes must agree on it. Still accepted, so that nodes that still set it can
      * start.

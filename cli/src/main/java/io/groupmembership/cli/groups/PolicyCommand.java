@@ -15,6 +15,7 @@ import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Policy;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,12 @@ public final class PolicyCommand implements Callable<Integer> {
     @Option(names = "--max-members", paramLabel = "N", description = "How many members the group may have.")
     private Optional<Integer> maxMembers = Optional.empty();
 
+    @Option(
+            names = "--seats",
+            paramLabel = "N",
+            description = "1 keeps one monitor for each member. Otherwise a short lease gets three.")
+    private Optional<Integer> seats = Optional.empty();
+
     public PolicyCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -65,23 +72,27 @@ public final class PolicyCommand implements Callable<Integer> {
         ApiClient client = servers.client(invocation);
         String path = ApiPath.policy(namespace.namespace(), group);
         byte[] body = Refusal.orAnswer(client.send(Request.get(path))).body();
-        if (interval != null || misses.isPresent() || maxMembers.isPresent()) {
+        if (interval != null || misses.isPresent() || maxMembers.isPresent() || seats.isPresent()) {
             Policy changed = changed(Json.read(body, Policy.class));
             byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
                     .body();
             body = answer.length == 0 ? Json.write(changed) : answer;
         }
+        Policy policy = Json.read(body, Policy.class);
+        if (policy.warning() != null) {
+            invocation.err().println("warning: " + policy.warning());
+        }
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
         } else {
-            Policy policy = Json.read(body, Policy.class);
             Long intervalMillis = policy.intervalMillis();
-            new Table("GROUP", "INTERVAL", "MISSES", "MAX MEMBERS")
+            new Table("GROUP", "INTERVAL", "MISSES", "MAX MEMBERS", "SEATS")
                     .row(
                             group,
                             intervalMillis == null ? "" : DurationText.of(intervalMillis),
                             shown(policy.misses()),
-                            shown(policy.maxMembers()))
+                            shown(policy.maxMembers()),
+                            shown(Objects.requireNonNullElse(policy.seats(), 1)))
                     .print(invocation.out());
         }
         return ExitCode.OK;
@@ -91,7 +102,9 @@ public final class PolicyCommand implements Callable<Integer> {
         return new Policy(
                 interval == null ? now.intervalMillis() : Long.valueOf(interval.toMillis()),
                 misses.isPresent() ? misses.get() : now.misses(),
-                maxMembers.isPresent() ? maxMembers.get() : now.maxMembers());
+                maxMembers.isPresent() ? maxMembers.get() : now.maxMembers(),
+                seats.orElse(null),
+                null);
     }
 
     private static String shown(@Nullable Integer number) {

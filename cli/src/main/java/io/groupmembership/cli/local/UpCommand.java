@@ -53,9 +53,8 @@ public final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--fast",
-            description =
-                    "For a new cluster: its nodes detect each other's failure within 1 s, so that groups can have an"
-                            + " interval of 1 s: gm policy GROUP --interval 1s. Later starts keep this.")
+            description = "For a new cluster: its nodes detect each other's failure within 1 s. Short policies do not"
+                    + " need this. Later starts keep this.")
     private boolean fast;
 
     @Option(

@@ -51,6 +51,18 @@ public sealed interface Command {
             LeaveReason reason,
             Evidence evidence) {}
 
+    /**
+     * Revokes members that two of their three seats don't hear, with the reason {@code CRASHED}. An earlier revocation
+     * stays as it is.
+     */
+    record Condemn(List<Condemned> members) implements Command {
+        /** So many fit into a log entry, whatever their names. */
+        public static final int MAX_MEMBERS = 10_000;
+    }
+
+    /** Skipped if the member has another incarnation by now, or only one seat. */
+    record Condemned(GroupKey group, String memberId, long incarnation) {}
+
     /** Sets a group's policy. */
     record PutPolicy(GroupKey group, GroupPolicy policy) implements Command {}
 

@@ -17,10 +17,12 @@ public enum FormatLevel {
     /** The state itself keeps members, with their changes, and a group can be deleted. */
     KEEPING(4, 5),
     /** Writes can be conditional on a leader's token, a member can stand by, and a pod needs no agent. */
-    CONDITIONS(5, 6);
+    CONDITIONS(5, 6),
+    /** Members with a short lease have three seats. */
+    SEATS(6, 7);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = CONDITIONS;
+    public static final FormatLevel LATEST = SEATS;
 
     private final int number;
     private final int snapshotVersion;
@@ -43,6 +45,8 @@ public enum FormatLevel {
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
             case Command.IfLeader _ -> CONDITIONS;
+            case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
+            case Command.Condemn _ -> SEATS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
             // no default, so that a new command can't reach older nodes by mistake
@@ -50,7 +54,6 @@ public enum FormatLevel {
                     Command.Withdraw _,
                     Command.Remove _,
                     Command.Revoke _,
-                    Command.PutPolicy _,
                     Command.KvPut _,
                     Command.KvDelete _,
                     Command.NodeUp _,

@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
 
 /**
@@ -8,12 +9,60 @@ import io.groupmembership.protocol.Limits;
  * @param intervalMillis the time between two heartbeats, {@value #MIN_INTERVAL_MILLIS} to {@value #MAX_INTERVAL_MILLIS}
  * @param misses how many unanswered heartbeats in a row count as a crash, 1 to {@value #MAX_MISSES}
  * @param maxMembers how many members the group may have, 1 to a million
+ * @param seats chosen by the node that accepts the policy, because the choice depends on its settings
  */
-public record GroupPolicy(long intervalMillis, int misses, int maxMembers) {
+public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats) {
     public static final long MIN_INTERVAL_MILLIS = 100;
     public static final long MAX_INTERVAL_MILLIS = 60_000;
     public static final int MAX_MISSES = 10;
     public static final GroupPolicy DEFAULT = new GroupPolicy(5_000, 3, Limits.DEFAULT_MAX_MEMBERS);
+
+    /** The most heartbeats a second for all members with three seats in a cluster. */
+    public static final int MAX_SEAT_HEARTBEATS = 6_000;
+
+    /** With an interval of a second, a lease of this length outlasts an election and the change of a monitor. */
+    private static final int SLOW_MISSES = 7;
+
+    private static final long SLOW_INTERVAL_MILLIS = 1_000;
+
+    /** How many monitors a member gets if its agent can count three. The order is part of the formats. */
+    public enum Seats {
+        ONE,
+        /** One would do, unless the Raft leader dies. So members above the limit get one. */
+        THREE_IF_ROOM,
+        /** With one, members would be fenced whenever a node dies. So members above the limit are refused. */
+        THREE
+    }
+
+    public GroupPolicy(long intervalMillis, int misses, int maxMembers) {
+        this(intervalMillis, misses, maxMembers, Seats.ONE);
+    }
+
+    public GroupPolicy with(Seats otherSeats) {
+        return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats);
+    }
+
+    /** Whether this member gets three seats, if there is room. */
+    public boolean wantsSeatsFor(MemberSpec member) {
+        return seats != Seats.ONE && member.countsSeats();
+    }
+
+    /** The policy by which this member is monitored: a slower one, if the lease is too short for its only monitor. */
+    public GroupPolicy forMember(MemberSpec member) {
+        boolean fits = switch (seats) {
+            case ONE -> true;
+            case THREE_IF_ROOM -> member.countsSeats() || member.mode() != HeartbeatMode.UDP;
+            case THREE -> member.countsSeats();
+        };
+        return fits ? this : slowest();
+    }
+
+    /** The policy of the members that can't have three seats. */
+    public GroupPolicy slowest() {
+        return seats == Seats.ONE || leaseMillis() >= SLOW_INTERVAL_MILLIS * SLOW_MISSES
+                ? this
+                : new GroupPolicy(SLOW_INTERVAL_MILLIS, SLOW_MISSES, maxMembers);
+    }
 
     /** L: the time for which each confirmation of a monitor grants a member its membership. */
     public long leaseMillis() {

@@ -1,6 +1,9 @@
 package io.groupmembership.membership;
 
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     this, and only those nodes use it
  * @param revocation set if the membership will end when its lease expires
  * @param leading null for a member that leads when its turn comes
+ * @param seats seats 1 to 3; empty for a member with one monitor. The node of seat 1 counts as its monitor
  */
 public record Member(
         MemberSpec spec,
@@ -26,7 +30,43 @@ public record Member(
         int longestLeaseMillis,
         int unheardMoves,
         @Nullable Revocation revocation,
-        @Nullable LeadEligibility leading) {
+        @Nullable LeadEligibility leading,
+        List<Seat> seats) {
+    /** The numbers of the seats of a member that has three. */
+    public static final List<Integer> THREE_SEATS = List.of(1, 2, 3);
+
+    private static final List<Integer> ONE_SEAT = List.of(SeatHeartbeats.ONLY_SEAT);
+
+    /**
+     * The place of one monitor.
+     *
+     * @param slot of the node that holds it
+     * @param epoch the member's assignment epoch when the node got it
+     */
+    public record Seat(int slot, int epoch) {}
+
+    /** A member with one monitor. */
+    public Member(
+            MemberSpec spec,
+            long incarnation,
+            int assignmentEpoch,
+            int monitorSlot,
+            int longestLeaseMillis,
+            int unheardMoves,
+            @Nullable Revocation revocation,
+            @Nullable LeadEligibility leading) {
+        this(
+                spec,
+                incarnation,
+                assignmentEpoch,
+                monitorSlot,
+                longestLeaseMillis,
+                unheardMoves,
+                revocation,
+                leading,
+                List.of());
+    }
+
     /** A member in the history of views, without the data that only its monitor needs. */
     public Member(
             MemberSpec spec,
@@ -41,13 +81,63 @@ public record Member(
         return new Member(spec, incarnation, assignmentEpoch, monitorSlot, leading);
     }
 
+    public boolean hasSeats() {
+        return !seats.isEmpty();
+    }
+
+    public List<Integer> seatNumbers() {
+        return hasSeats() ? THREE_SEATS : ONE_SEAT;
+    }
+
+    /** @param number one of its {@link #seatNumbers} */
+    public Seat seat(int number) {
+        return number == SeatHeartbeats.ONLY_SEAT ? new Seat(monitorSlot, assignmentEpoch) : seats.get(number - 1);
+    }
+
+    /** The number of its seats that the node in this slot holds. */
+    public int seatsAt(int slot) {
+        return hasSeats()
+                ? (int) seats.stream().filter(seat -> seat.slot() == slot).count()
+                : monitorSlot == slot ? 1 : 0;
+    }
+
+    /** The member with these seats. Its assignment epoch is the latest of theirs. */
+    public Member seated(List<Seat> newSeats) {
+        return new Member(
+                spec,
+                incarnation,
+                newSeats.stream().mapToInt(Seat::epoch).max().orElseThrow(),
+                newSeats.getFirst().slot(),
+                longestLeaseMillis,
+                0,
+                revocation,
+                leading,
+                List.copyOf(newSeats));
+    }
+
+    /** Gives one of three seats to a node, in a new epoch. The other two go on undisturbed. */
+    public Member seatedAt(int number, int slot) {
+        List<Seat> moved = new ArrayList<>(seats);
+        moved.set(number - 1, new Seat(slot, assignmentEpoch + 1));
+        return seated(moved);
+    }
+
+    /** Gives it one monitor, in a new epoch. */
     public Member assignedTo(int newMonitorSlot) {
         return assignedTo(newMonitorSlot, 0);
     }
 
     public Member assignedTo(int newMonitorSlot, int moves) {
         return new Member(
-                spec, incarnation, assignmentEpoch + 1, newMonitorSlot, longestLeaseMillis, moves, revocation, leading);
+                spec,
+                incarnation,
+                assignmentEpoch + 1,
+                newMonitorSlot,
+                longestLeaseMillis,
+                moves,
+                revocation,
+                leading,
+                List.of());
     }
 
     public Member withLeaseOf(long millis) {
@@ -61,12 +151,13 @@ public record Member(
                         Math.toIntExact(millis),
                         unheardMoves,
                         revocation,
-                        leading);
+                        leading,
+                        seats);
     }
 
     public Member revoked(Revocation why) {
         return new Member(
-                spec, incarnation, assignmentEpoch, monitorSlot, longestLeaseMillis, unheardMoves, why, leading);
+                spec, incarnation, assignmentEpoch, monitorSlot, longestLeaseMillis, unheardMoves, why, leading, seats);
     }
 
     /** The same member with a new description. */
@@ -79,7 +170,8 @@ public record Member(
                 longestLeaseMillis,
                 unheardMoves,
                 revocation,
-                leading);
+                leading,
+                seats);
     }
 
     public Member leading(LeadEligibility next) {
@@ -92,7 +184,8 @@ public record Member(
                 longestLeaseMillis,
                 unheardMoves,
                 revocation,
-                usual ? null : next);
+                usual ? null : next,
+                seats);
     }
 
     /** Like {@code leading}, but never null, for rules. */

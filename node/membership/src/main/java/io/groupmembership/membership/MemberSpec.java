@@ -3,8 +3,10 @@ package io.groupmembership.membership;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
+import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.Machine;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -205,6 +207,16 @@ public final class MemberSpec {
         }
         return Optional.of(
                 new UUID((long) LONG.get(packed, HEAD_BYTES), (long) LONG.get(packed, HEAD_BYTES + Long.BYTES)));
+    }
+
+    /** Whether it has a lease, and an agent that can count three seats. */
+    public boolean countsSeats() {
+        return mode() == HeartbeatMode.UDP
+                && instance().filter(AgentInstance::countsSeats).isPresent();
+    }
+
+    public Machine machine() {
+        return instance().map(AgentInstance::machineOf).orElse(Machine.UNKNOWN);
     }
 
     public boolean hasAgent() {

@@ -75,6 +75,8 @@ public sealed interface Result {
         /** The member is no longer kept, or not at the address that answered. */
         NOT_KEPT,
         /** The token does not lead the group, or the group does not exist. */
-        NOT_LEADER
+        NOT_LEADER,
+        /** The number is how many heartbeats a second the members with three seats may have. */
+        TOO_MANY_HEARTBEATS
     }
 }

@@ -9,6 +9,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.RemovalBatcher;
+import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.format.RemoveCommands;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.KeptMembers;
@@ -37,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the node table up to date, and removes members that are gone. Every node registers itself. While this node
  * leads it collects the nodes' reports: beats are added to ticks, a node without beats is declared down
- * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}). Kept members that
- * answer again rejoin ({@link ReturningMembers}). All of this runs on one thread.
+ * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}, {@link SeatVotes}).
+ * Kept members that answer again rejoin ({@link ReturningMembers}). All of this runs on one thread.
  */
 public final class LeaderLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
@@ -55,7 +56,8 @@ public final class LeaderLoop implements AutoCloseable {
     public static final String RETURNS = "";
 
     /** The state of a term in which this node leads. */
-    private record LeaderTerm(long term, NodeLiveness roll, RemovalBatcher cut, ReturningMembers returning) {}
+    private record LeaderTerm(
+            long term, NodeLiveness roll, RemovalBatcher cut, SeatVotes votes, ReturningMembers returning) {}
 
     private final class Returns implements ReturningMembers.Actions {
         @Override
@@ -112,6 +114,12 @@ public final class LeaderLoop implements AutoCloseable {
     /** The latest removals. The next ones wait for them, so that a slow log does not get the same members twice. */
     private CompletableFuture<Void> removing = CompletableFuture.completedFuture(null);
 
+    /** The latest commands about members with three seats. The next ones wait for them, like removals. */
+    private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
+
+    /** Whether the votes are about to be counted: once for all reports that wait. */
+    private boolean isCountQueued;
+
     private volatile Consumer<MonitoredMember> prober = _ -> {};
     private volatile UnaryOperator<Command.Target> explainer = UnaryOperator.identity();
     private @Nullable LeaderTerm leading;
@@ -167,6 +175,19 @@ public final class LeaderLoop implements AutoCloseable {
         hear(now -> targets.forEach(target -> now.cut().suspected(target, clock.getAsLong())));
     }
 
+    public void voted(List<PeerMessage.SeatReport> reports) {
+        hear(now -> {
+            reports.forEach(report -> now.votes().heard(report, clock.getAsLong()));
+            if (!isCountQueued) {
+                isCountQueued = true;
+                executor.execute(() -> {
+                    isCountQueued = false;
+                    countVotes(now);
+                });
+            }
+        });
+    }
+
     /** The results of probes for members that may rejoin. */
     public void found(List<PeerMessage.Finding> findings) {
         hear(now -> now.returning().found(findings, clock.getAsLong()));
@@ -207,6 +228,9 @@ public final class LeaderLoop implements AutoCloseable {
                 nodeReturns.see(raft.read(MembershipState::nodes), clock.getAsLong());
             }
             LeaderTerm now = leading;
+            if (now != null) {
+                countVotes(now);
+            }
             // a recovering survivor confirms nobody until all leases that others may have granted have expired
             if (now != null && proposed.isDone() && raft.servesClients()) {
                 List<Command> proposals = now.roll()
@@ -234,6 +258,7 @@ public final class LeaderLoop implements AutoCloseable {
                     standing.term(),
                     new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
                     new RemovalBatcher(timing),
+                    new SeatVotes(clock.getAsLong()),
                     new ReturningMembers(new Returns(), clock.getAsLong()));
         }
     }
@@ -268,6 +293,36 @@ public final class LeaderLoop implements AutoCloseable {
                     }
                 })
                 : agreed;
+    }
+
+    private void countVotes(LeaderTerm now) {
+        now.votes().turned(clock.getAsLong());
+        if (!ending.isDone() || !raft.servesClients()) {
+            return;
+        }
+        List<Command> due = raft.read(state -> now.votes().due(state, clock.getAsLong()));
+        if (!due.isEmpty()) {
+            ending = CompletableFuture.allOf(due.stream()
+                    .map(command -> raft.submitInTerm(now.term(), command))
+                    .toArray(CompletableFuture[]::new));
+            // the reports for the next step may arrive first
+            var _ = ending.thenRun(() -> voted(List.of()));
+            due.forEach(LeaderLoop::logEnd);
+        }
+    }
+
+    private static void logEnd(Command command) {
+        if (command instanceof Command.Condemn(List<Command.Condemned> members)) {
+            Command.Condemned first = members.getFirst();
+            LOG.info(
+                    "{} members are silent at two seats, the first is {}/{} incarnation {}",
+                    members.size(),
+                    first.group(),
+                    first.memberId(),
+                    first.incarnation());
+        } else if (command instanceof Command.Remove(List<Command.Target> targets)) {
+            LOG.info("removing {} members", targets.size());
+        }
     }
 
     private void remove(RemovalBatcher cut) {

@@ -12,7 +12,6 @@ import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Makes the detector monitor the members that the replicated state assigns to this node. */
 public final class MonitorAssignments implements StateListener {
@@ -36,7 +35,7 @@ public final class MonitorAssignments implements StateListener {
         state.forEachMonitoredBy(
                 slot,
                 (group, member) -> mine.add(
-                        new MonitoredMember(group.group(), member, state.policy(group.group()), group.view())));
+                        MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())));
         detector.retainOnly(mine);
         tellNodes(state);
     }
@@ -61,15 +60,12 @@ public final class MonitorAssignments implements StateListener {
     }
 
     private void tellNodes(MembershipState state) {
-        detector.nodesAre(state.nodes().stream()
-                .filter(NodeRecord::live)
-                .map(NodeRecord::nodeId)
-                .collect(Collectors.toSet()));
+        detector.nodesAre(state.nodes().stream().filter(NodeRecord::live).toList());
     }
 
     @Override
     public void assigned(GroupKey group, Member member) {
-        if (member.monitorSlot() == slot) {
+        if (member.seatsAt(slot) > 0) {
             watch(group, member);
         } else if (member.assignmentEpoch() > 1) {
             detector.forget(member.incarnation());
@@ -78,19 +74,19 @@ public final class MonitorAssignments implements StateListener {
 
     @Override
     public void revoked(GroupKey group, Member member) {
-        if (member.monitorSlot() == slot) {
+        if (member.seatsAt(slot) > 0) {
             watch(group, member);
         }
     }
 
     private void watch(GroupKey group, Member member) {
         detector.monitor(replica.read(
-                state -> new MonitoredMember(group, member, state.policy(group), state.viewNumber(group))));
+                state -> MonitoredMember.by(slot, group, member, state.policy(group), state.viewNumber(group))));
     }
 
     @Override
     public void gone(GroupKey group, Member member) {
-        if (member.monitorSlot() == slot) {
+        if (member.seatsAt(slot) > 0) {
             detector.forget(member.incarnation());
         }
     }

@@ -79,6 +79,11 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         inParts(targets, part -> raft.tellLeader(new PeerMessage.Suspicions(part)));
     }
 
+    @Override
+    public void seats(List<PeerMessage.SeatReport> reports) {
+        inParts(reports, part -> raft.tellLeader(new PeerMessage.SeatReports(part)));
+    }
+
     private static String name(Command.Target target) {
         return target.group() + "/" + target.memberId() + " incarnation " + target.incarnation();
     }
@@ -136,6 +141,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         switch (message) {
             case PeerMessage.Report report -> leaderDuty.heard(report);
             case PeerMessage.Suspicions suspicions -> leaderDuty.suspected(suspicions.targets());
+            case PeerMessage.SeatReports seats -> leaderDuty.voted(seats.reports());
             case PeerMessage.Questions questions -> {
                 note(questions);
                 probe(questions);

@@ -2,11 +2,11 @@ package io.groupmembership.node.monitor;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Monitors members, and reports which of them are gone.
@@ -36,7 +36,7 @@ public interface FailureDetector extends AutoCloseable {
 
     void policyChanged(GroupKey group, GroupPolicy policy);
 
-    void nodesAre(Set<String> nodeIds);
+    void nodesAre(List<NodeRecord> live);
 
     /** A beat of this node was committed and applied, with everything before it. */
     void ticked(long nonce);

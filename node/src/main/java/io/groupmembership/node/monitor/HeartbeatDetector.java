@@ -3,6 +3,7 @@ package io.groupmembership.node.monitor;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -237,11 +237,12 @@ public final class HeartbeatDetector implements FailureDetector {
     @Override
     public void policyChanged(GroupKey group, GroupPolicy policy) {
         pending.policyChanged(group, policy);
+        wake();
     }
 
     @Override
-    public void nodesAre(Set<String> nodeIds) {
-        pending.nodesAre(nodeIds);
+    public void nodesAre(List<NodeRecord> live) {
+        pending.nodesAre(live);
     }
 
     @Override
@@ -409,6 +410,7 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private void tell(long nowNanos) {
         try {
+            heartbeats.tellOfSeats(listener);
             boolean beats = beating && nowNanos - nextBeatNanos >= 0;
             if (beats || timers.areFew() || nowNanos - toldNanos >= TELL_NANOS) {
                 toldNanos = nowNanos;

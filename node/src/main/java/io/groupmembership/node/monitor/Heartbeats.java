@@ -30,6 +30,7 @@ final class Heartbeats implements MonitorActions {
     private final String nodeId;
     private final NodeMonitor monitor;
     private List<Command.Target> suspected = new ArrayList<>();
+    private List<PeerMessage.SeatReport> seatReports = new ArrayList<>();
     private List<Command.Assignment> assignments = new ArrayList<>();
     private List<PeerMessage.Question> questions = new ArrayList<>();
     private boolean unread;
@@ -111,7 +112,7 @@ final class Heartbeats implements MonitorActions {
 
     /** Handles a well-formed ack over UDP. */
     void acked(Datagram ack) {
-        if (monitor.find(ack.incarnation()) instanceof LeasedMember member) {
+        if (monitor.find(ack.incarnation(), ack.seat()) instanceof LeasedMember member) {
             boolean _ = member.acked(ack, DatagramPath.UDP);
         } else {
             meter.strayAcks++;
@@ -140,9 +141,13 @@ final class Heartbeats implements MonitorActions {
     }
 
     @Override
-    public void askPeers(MemberMonitor watch) {
+    public void missed(MemberMonitor watch) {
         meter.misses++;
         hosts.refresh(pinged(watch).place.host(), clock.getAsLong());
+    }
+
+    @Override
+    public void askPeers(MemberMonitor watch) {
         MonitoredMember member = watch.member();
         questions.add(new PeerMessage.Question(member.group(), member.memberId(), member.incarnation(), watch.epoch()));
     }
@@ -150,15 +155,19 @@ final class Heartbeats implements MonitorActions {
     @Override
     public void suspect(MemberMonitor watch, LeaveReason reason) {
         meter.reports++;
-        Evidence evidence = monitor.evidence(watch, clock.getAsLong(), meter.health(size()));
-        MonitoredMember member = watch.member();
-        suspected.add(new Command.Target(
-                member.group(),
-                member.memberId(),
-                member.incarnation(),
-                watch.epoch(),
-                reason,
-                pinged(watch).with(evidence, nodeId)));
+        suspected.add(NodeMonitor.target(watch, evidence(watch)));
+    }
+
+    @Override
+    public void report(MemberMonitor watch, PeerMessage.SeatState state) {
+        boolean onlyMissing = state == PeerMessage.SeatState.MISSING;
+        meter.reports += onlyMissing ? 0 : 1;
+        seatReports.add(new PeerMessage.SeatReport(
+                watch.seat(), state, NodeMonitor.target(watch, onlyMissing ? Evidence.NONE : evidence(watch))));
+    }
+
+    private Evidence evidence(MemberMonitor watch) {
+        return pinged(watch).with(monitor.evidence(watch, clock.getAsLong(), meter.health(size())), nodeId);
     }
 
     @Override
@@ -175,7 +184,16 @@ final class Heartbeats implements MonitorActions {
 
     // ---- reports to others
 
-    /** Sends the collected reports, and clears them. */
+    /** Sends the reports of seats, which must not wait for others. */
+    void tellOfSeats(MonitorListener listener) {
+        if (!seatReports.isEmpty()) {
+            List<PeerMessage.SeatReport> told = seatReports;
+            seatReports = new ArrayList<>();
+            listener.seats(told);
+        }
+    }
+
+    /** Sends the other collected reports, and clears them. */
     void tell(MonitorListener listener) {
         if (!suspected.isEmpty()) {
             List<Command.Target> told = suspected;

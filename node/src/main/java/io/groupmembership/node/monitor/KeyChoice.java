@@ -35,6 +35,10 @@ final class KeyChoice {
         chosen = Math.max(0, keys.stream().map(HeartbeatKey::id).toList().indexOf(before));
     }
 
+    void chooseInUse() {
+        chosen = 0;
+    }
+
     /** The key for the next ping or probe, which counts as sent. */
     HeartbeatKey next() {
         if (unanswered) {

@@ -21,11 +21,14 @@ import java.util.concurrent.TimeUnit;
  * It has a TCP connection only while it uses TCP or has not answered a ping. Used only on the event loop.
  */
 final class LeasedMember extends PingedMember implements TcpConnection.Owner {
+    private static final long NEW_KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(6);
+
     private final Wire wire;
     private final KeyChoice keys;
     private final long memberHash;
     private final HeartbeatPath path = new HeartbeatPath();
     private final TcpConnection line;
+    private long newKeyNanos;
 
     LeasedMember(
             MonitoredMember member,
@@ -37,6 +40,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             Wire wire) {
         super(member, lease, nowNanos, firstNanos, group, MemberAddress.of(member, wire.hosts(), nowNanos), heartbeats);
         this.wire = wire;
+        this.newKeyNanos = nowNanos;
         this.keys = wire.keys().of(member);
         this.memberHash =
                 MemberHash.of(member.group().namespace(), member.group().name(), member.memberId());
@@ -76,7 +80,11 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             return;
         }
         wire.keys().renew(keys, member());
-        HeartbeatPath.Ping by = path.next(wire.nowNanos());
+        offerNewKey();
+        // with three seats, a ping is repeated so soon that a connection for each would be a flood
+        boolean mayUseTcp = !isOneOfThree() || missed() > 0 || isCarriedByTcp();
+        HeartbeatPath.Ping next = path.next(wire.nowNanos());
+        HeartbeatPath.Ping by = mayUseTcp ? next : HeartbeatPath.Ping.BY_UDP;
         HeartbeatKey key = keys.next();
         boolean sent = false;
         if (by.byUdp()) {
@@ -92,6 +100,17 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         }
         if (!sent) {
             unsent();
+        }
+    }
+
+    /**
+     * An unknown key makes the agent fetch it. A short lease leaves no time for that once the old key is withdrawn, so
+     * the agent gets a ping with the new key now and then.
+     */
+    private void offerNewKey() {
+        if (isOneOfThree() && !path.isUnanswered() && wire.nowNanos() - newKeyNanos >= 0) {
+            newKeyNanos = wire.nowNanos() + NEW_KEY_PAUSE_NANOS;
+            keys.chooseInUse();
         }
     }
 
@@ -116,6 +135,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     private void bePing(HeartbeatKey key, long sequence) {
         wire.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view, (int)
                 TimeUnit.NANOSECONDS.toMillis(partNanos()));
+        wire.out().setSeat(seat());
     }
 
     /**
@@ -133,6 +153,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
                         group.view,
                         (int) TimeUnit.NANOSECONDS.toMillis(leaseNanos),
                         ackSentNanos);
+        wire.out().setSeat(seat());
         switch (by) {
             case TCP -> {
                 if (wire.sendByTcp(key, line)) {
@@ -151,7 +172,9 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
 
     @Override
     public boolean received(Datagram datagram) {
-        return wire.isExpected(datagram, DatagramType.ACK, incarnation()) && acked(datagram, DatagramPath.TCP);
+        return wire.isExpected(datagram, DatagramType.ACK, incarnation())
+                && datagram.seat() == seat()
+                && acked(datagram, DatagramPath.TCP);
     }
 
     /**

@@ -14,6 +14,9 @@ public interface MonitorListener {
     /** These members are gone. Never empty; repeated every second or interval until the state has changed. */
     void suspected(List<Command.Target> targets);
 
+    /** What seats know about members that have three. Never empty; repeated until the state has changed. */
+    void seats(List<PeerMessage.SeatReport> reports);
+
     /** These members need another monitor, or this one with a new epoch. */
     void reassign(List<Command.Assignment> assignments);
 

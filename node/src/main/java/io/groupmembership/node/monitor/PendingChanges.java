@@ -2,6 +2,7 @@ package io.groupmembership.node.monitor;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.MonitoredMember;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -27,7 +27,7 @@ final class PendingChanges {
      * @param wishes by incarnation; empty for members to drop
      * @param policies the new policies of groups
      * @param nonces the nonces of this node's own applied beats, which count after all of the wishes
-     * @param liveNodes the nodeIds of all live nodes
+     * @param liveNodes all live nodes
      */
     record Changes(
             boolean onlyThese,
@@ -35,8 +35,8 @@ final class PendingChanges {
             Map<GroupKey, Long> views,
             Map<GroupKey, GroupPolicy> policies,
             List<Long> nonces,
-            Set<String> liveNodes) {
-        static final Changes NONE = new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), Set.of());
+            List<NodeRecord> liveNodes) {
+        static final Changes NONE = new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), List.of());
     }
 
     private static final int MAX_NONCES = 64;
@@ -47,7 +47,7 @@ final class PendingChanges {
     private Map<GroupKey, Long> views = new LinkedHashMap<>();
     private Map<GroupKey, GroupPolicy> policies = new LinkedHashMap<>();
     private List<Long> nonces = new ArrayList<>();
-    private Set<String> liveNodes = Set.of();
+    private List<NodeRecord> liveNodes = List.of();
     private boolean closed;
 
     void monitor(MonitoredMember member) {
@@ -125,10 +125,10 @@ final class PendingChanges {
         }
     }
 
-    void nodesAre(Set<String> nodeIds) {
+    void nodesAre(List<NodeRecord> live) {
         lock.lock();
         try {
-            liveNodes = nodeIds;
+            liveNodes = live;
         } finally {
             lock.unlock();
         }

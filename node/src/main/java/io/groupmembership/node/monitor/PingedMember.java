@@ -20,6 +20,11 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         long take(long nowNanos) {
             return heartbeats.turn(PingedMember.this, nowNanos);
         }
+
+        @Override
+        boolean isUrgent() {
+            return isOneOfThree();
+        }
     };
 
     PingedMember(

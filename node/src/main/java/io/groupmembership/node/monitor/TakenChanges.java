@@ -1,5 +1,6 @@
 package io.groupmembership.node.monitor;
 
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.node.monitor.PendingChanges.Changes;
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
 final class TakenChanges {
     private final NodeMonitor monitor;
     private final ViewNumbers groups;
+    private List<NodeRecord> liveNodes = List.of();
     private Changes taken = Changes.NONE;
     private Iterator<Map.Entry<Long, Optional<MonitoredMember>>> inHand = Collections.emptyIterator();
 
@@ -38,7 +40,10 @@ final class TakenChanges {
         // not the start of the pass: the state may have changed after it, and a change counts from when it was applied
         long nowNanos = clock.getAsLong();
         if (!inHand.hasNext()) {
-            monitor.setOthers(taken.liveNodes());
+            if (!liveNodes.equals(taken.liveNodes())) {
+                liveNodes = taken.liveNodes();
+                monitor.setNodes(liveNodes);
+            }
             if (taken.onlyThese()) {
                 monitor.reconcile(present(taken), nowNanos);
             }

@@ -8,7 +8,7 @@ import java.util.TreeSet;
  * The timers of the event loop. Used only on the event loop.
  *
  * <p>They are sorted, not kept in a wheel of arrays: all members that a node takes over are due at once, and each slot
- * of such a wheel would grow to hold them.
+ * of such a wheel would grow to hold them. Urgent timers run first, so that such a burst does not delay them.
  */
 final class Timers {
     /** Pings of one tick are sent together, so members wake the loop at most 120 times a second. */
@@ -17,8 +17,11 @@ final class Timers {
     /** Most ticks have a timer if there are more. */
     private static final int FEW = 64;
 
-    private final NavigableSet<Timed> waiting = new TreeSet<>(
-            Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence));
+    private static final Comparator<Timed> BY_DEADLINE =
+            Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence);
+
+    private final NavigableSet<Timed> urgent = new TreeSet<>(BY_DEADLINE);
+    private final NavigableSet<Timed> others = new TreeSet<>(BY_DEADLINE);
     private long lastSequence;
 
     static long tickEndNanos(long nowNanos) {
@@ -27,12 +30,20 @@ final class Timers {
 
     /** Whether there are so few timers that the loop can sleep until the next one. */
     boolean areFew() {
-        return waiting.size() <= FEW;
+        return urgent.size() + others.size() <= FEW;
     }
 
     /** When the next timer is due, in nanoseconds of the clock; {@link Timed#NEVER} if there is none. */
     long nextNanos() {
+        return Math.min(nextNanos(urgent), nextNanos(others));
+    }
+
+    private static long nextNanos(NavigableSet<Timed> waiting) {
         return waiting.isEmpty() ? Timed.NEVER : waiting.first().deadlineNanos;
+    }
+
+    private NavigableSet<Timed> queueOf(Timed timed) {
+        return timed.isUrgent() ? urgent : others;
     }
 
     /** Sets the next time, replacing any previous one. */
@@ -40,12 +51,12 @@ final class Timers {
         cancel(timed);
         timed.deadlineNanos = deadlineNanos;
         timed.sequence = ++lastSequence;
-        waiting.add(timed);
+        queueOf(timed).add(timed);
     }
 
     void cancel(Timed timed) {
         if (timed.deadlineNanos != Timed.NEVER) {
-            waiting.remove(timed);
+            queueOf(timed).remove(timed);
             timed.deadlineNanos = Timed.NEVER;
         }
     }
@@ -58,7 +69,7 @@ final class Timers {
      */
     boolean takeTurns(int most, long nowNanos) {
         for (int done = 0; done < most && nextNanos() <= nowNanos; done++) {
-            run(waiting.removeFirst(), nowNanos);
+            run((nextNanos(urgent) <= nowNanos ? urgent : others).removeFirst(), nowNanos);
         }
         return nextNanos() <= nowNanos;
     }
@@ -85,6 +96,11 @@ final class Timers {
         long deadlineNanos = NEVER;
 
         long sequence;
+
+        /** Always the same for one object. */
+        boolean isUrgent() {
+            return false;
+        }
 
         /** Handles the timer, and returns its next time, in nanoseconds of the clock, or {@link #NEVER}. */
         abstract long take(long nowNanos);

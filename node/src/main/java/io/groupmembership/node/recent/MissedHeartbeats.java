@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,7 +31,7 @@ public class MissedHeartbeats {
      *
      * @param monitor the last node that asked about it
      * @param rounds how many it missed in a row
-     * @param policy of its group
+     * @param policy by which it is monitored
      */
     public record Missing(PeerMessage.Question member, String monitor, int rounds, GroupPolicy policy) {
         /** Members with the most missed rounds come first. */
@@ -65,12 +66,17 @@ public class MissedHeartbeats {
     /** Whether the member has answered since, or was removed. */
     private static boolean isOver(Rounds rounds, MembershipState state, long nowNanos) {
         PeerMessage.Question member = rounds.member();
-        long roundNanos =
-                TimeUnit.MILLISECONDS.toNanos(state.policy(member.group()).intervalMillis()) + GRACE_NANOS;
-        return nowNanos - rounds.lastNanos() > roundNanos
-                || state.member(member.group(), member.memberId())
-                        .filter(living -> living.incarnation() == member.incarnation())
-                        .isEmpty();
+        return policyOf(member, state)
+                .filter(policy -> nowNanos - rounds.lastNanos()
+                        <= TimeUnit.MILLISECONDS.toNanos(policy.intervalMillis()) + GRACE_NANOS)
+                .isEmpty();
+    }
+
+    /** Empty if the member was removed. */
+    private static Optional<GroupPolicy> policyOf(PeerMessage.Question member, MembershipState state) {
+        return state.member(member.group(), member.memberId())
+                .filter(living -> living.incarnation() == member.incarnation())
+                .map(living -> state.policy(member.group()).forMember(living.spec()));
     }
 
     /** The members that are missing heartbeats now, in no particular order. */
@@ -78,7 +84,7 @@ public class MissedHeartbeats {
         byIncarnation.values().removeIf(rounds -> isOver(rounds, state, nowNanos));
         List<Missing> missing = new ArrayList<>(byIncarnation.size());
         for (Rounds rounds : byIncarnation.values()) {
-            GroupPolicy policy = state.policy(rounds.member().group());
+            GroupPolicy policy = policyOf(rounds.member(), state).orElseThrow();
             missing.add(new Missing(rounds.member(), rounds.monitor(), rounds.count(), policy));
         }
         return missing;

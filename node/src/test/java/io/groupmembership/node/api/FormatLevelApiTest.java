@@ -40,7 +40,7 @@ class FormatLevelApiTest {
                 .statusCode(201);
         drain("typo").statusCode(404);
         nodes().body("formatLevel", equalTo(1))
-                .body("nodes[0].knownFormatLevel", equalTo(5))
+                .body("nodes[0].knownFormatLevel", equalTo(6))
                 .body("nodes[0].maxFormatLevel", nullValue());
 
         replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEASES)));
@@ -77,6 +77,23 @@ class FormatLevelApiTest {
         nodes().body("formatLevel", equalTo(2));
         putIfLeader(token).statusCode(201);
         nodes().body("formatLevel", equalTo(5));
+
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.CONDITIONS)));
+        putPolicy(100, 4).statusCode(409).body("type", endsWith(":older-node"));
+        putPolicy(1_000, 5).statusCode(200).body("seats", nullValue()).body("warning", containsString("level 6"));
+
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty())));
+        putPolicy(1_000, 7).statusCode(200).body("seats", nullValue()).body("warning", nullValue());
+        nodes().body("formatLevel", equalTo(5));
+        putPolicy(1_000, 5).statusCode(200).body("seats", equalTo(3));
+        nodes().body("formatLevel", equalTo(6));
+    }
+
+    private static ValidatableResponse putPolicy(int intervalMillis, int misses) {
+        return given().contentType("application/json")
+                .body(Map.of("intervalMillis", intervalMillis, "misses", misses))
+                .put(MEMBERS.replace("/members", "/policy"))
+                .then();
     }
 
     private static ValidatableResponse putIfLeader(long token) {

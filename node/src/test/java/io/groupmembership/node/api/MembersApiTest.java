@@ -527,7 +527,7 @@ class MembersApiTest {
 
     @Test
     void aPolicyByWhichMembersWouldBeFencedWheneverANodeDiesIsRefused() {
-        putPolicy("{\"intervalMillis\":1000}")
+        putPolicy("{\"intervalMillis\":1000,\"seats\":1}")
                 .then()
                 .statusCode(400)
                 .contentType(Problems.MEDIA_TYPE)

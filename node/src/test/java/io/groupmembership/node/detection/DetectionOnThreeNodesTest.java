@@ -39,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -318,8 +319,8 @@ class DetectionOnThreeNodesTest {
         public void policyChanged(GroupKey group, GroupPolicy policy) {}
 
         @Override
-        public void nodesAre(Set<String> nodeIds) {
-            live = nodeIds;
+        public void nodesAre(List<NodeRecord> nodes) {
+            live = nodes.stream().map(NodeRecord::nodeId).collect(Collectors.toSet());
         }
 
         @Override

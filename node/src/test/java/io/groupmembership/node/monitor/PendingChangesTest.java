@@ -9,7 +9,6 @@ import io.groupmembership.protocol.HeartbeatMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PendingChangesTest {
@@ -26,7 +25,7 @@ class PendingChangesTest {
 
     @Test
     void eachChangeIsTakenOnce() {
-        pending.nodesAre(Set.of("node-1"));
+        pending.nodesAre(Watching.live("node-1"));
         allKindsOfChanges();
 
         Changes first = pending.take();
@@ -35,7 +34,7 @@ class PendingChangesTest {
         assertThat(first.policies()).containsEntry(GROUP, GroupPolicy.DEFAULT);
         assertThat(first.nonces()).containsExactly(11L);
         assertThat(pending.take())
-                .isEqualTo(new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), Set.of("node-1")));
+                .isEqualTo(new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
     }
 
     /** A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat. */

@@ -173,6 +173,9 @@ class ReconcileTest {
         }
 
         @Override
+        public void seats(List<PeerMessage.SeatReport> reports) {}
+
+        @Override
         public void suspected(List<Command.Target> targets) {
             action.run();
         }

@@ -28,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -469,7 +468,7 @@ class UdpHeartbeatTest {
     @Test
     void aMemberThatAnotherNodeReachesIsHandedOverAfterTheNextUnansweredPing() throws IOException {
         // Given
-        watching.detector.nodesAre(Set.of("node-1", "node-2", "node-3"));
+        watching.detector.nodesAre(Watching.live("node-1", "node-2", "node-3"));
         process.answers(UdpMember::silence);
         stepped.monitor(stepped.member(1));
         stepped.passUntil(() -> !watching.questions().isEmpty());
@@ -488,7 +487,7 @@ class UdpHeartbeatTest {
     @Test
     void aFindingOfAnotherEpochOrOfANodeThatIsDownHandsNobodyOver() throws IOException {
         // Given
-        watching.detector.nodesAre(Set.of("node-1", "node-3"));
+        watching.detector.nodesAre(Watching.live("node-1", "node-3"));
         process.answers(UdpMember::silence);
         stepped.monitor(stepped.member(1));
         stepped.passUntil(() -> !watching.questions().isEmpty());

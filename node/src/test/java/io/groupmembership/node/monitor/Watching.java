@@ -11,6 +11,7 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The detector of node-1 on a free port, and what it said. Its beats are agreed on at once, unless a test withholds that. */
 final class Watching implements AutoCloseable {
@@ -169,6 +171,12 @@ final class Watching implements AutoCloseable {
         return reportsOf(incarnation).getFirst();
     }
 
+    static List<NodeRecord> live(String... nodeIds) {
+        return Stream.of(nodeIds)
+                .map(id -> new NodeRecord(0, id, id, id, NodeRecord.hashKey(id, id, "test"), true, 1, 0, 0, -1))
+                .toList();
+    }
+
     List<Command.Assignment> assignments() {
         return List.copyOf(listener.assignments);
     }
@@ -206,6 +214,9 @@ final class Watching implements AutoCloseable {
         private final AtomicInteger beats = new AtomicInteger();
         private volatile boolean agreeing = true;
         private volatile Map<GroupKey, Integer> missing = Map.of();
+
+        @Override
+        public void seats(List<PeerMessage.SeatReport> reports) {}
 
         @Override
         public void suspected(List<Command.Target> targets) {

@@ -219,6 +219,11 @@ public final class TestCluster implements AutoCloseable {
         }
 
         @Override
+        public Optional<String> machine() {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<String> nodeLease() {
             return Optional.empty();
         }

@@ -1,9 +1,8 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.heartbeat.Datagram;
-import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
+import io.groupmembership.sidecar.heartbeat.MemberAnswers.ReturnPath;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -13,6 +12,7 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -34,7 +34,6 @@ public final class HeartbeatResponder implements Closeable {
     private final Datagram earlyPing = new Datagram();
     private @Nullable SocketAddress earlySender;
     private DatagramChannel channel;
-    private @Nullable SocketAddress monitor;
     private @Nullable TcpPort tcp;
     private @Nullable IOException tcpProblem;
 
@@ -134,13 +133,14 @@ public final class HeartbeatResponder implements Closeable {
         return tcpMillis == 0 ? millis : Math.min(millis, tcpMillis);
     }
 
-    /** Repeats an unconfirmed ack, over the same path as its ping. */
+    /** Repeats unconfirmed acks, each over the same path as its ping. */
     private void repeat() throws IOException {
-        DatagramPath path = answers.repeat(out);
-        if (path == DatagramPath.UDP && monitor != null) {
-            channel.send(out.toSend(), monitor);
-        } else if (path == DatagramPath.TCP && tcp != null) {
-            tcp.repeat(out);
+        for (ReturnPath path = answers.repeat(out); path != null; path = answers.repeat(out)) {
+            switch (path) {
+                case ReturnPath.Udp(SocketAddress sender) -> channel.send(out.toSend(), sender);
+                case ReturnPath.Tcp(Caller caller) ->
+                    Objects.requireNonNull(tcp).repeat(caller, out);
+            }
         }
     }
 
@@ -178,11 +178,8 @@ public final class HeartbeatResponder implements Closeable {
     }
 
     private void answer(Datagram received, SocketAddress from) throws IOException {
-        if (answers.receive(received, out, DatagramPath.UDP) == Fate.ANSWERED) {
+        if (answers.receive(received, out, new ReturnPath.Udp(from)) == Fate.ANSWERED) {
             channel.send(out.toSend(), from);
-            if (received.type() == DatagramType.PING) {
-                monitor = from;
-            }
         }
     }
 

@@ -8,18 +8,22 @@ import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
 import io.groupmembership.sidecar.member.Heartbeats;
 import io.groupmembership.sidecar.member.StatusBoard;
+import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Processes a datagram from any path, which results in an answer, a longer lease, or nothing.
  *
  * <p>A datagram only has an effect if a node sent it to this member and its current incarnation, sealed with a key of
- * that incarnation; {@link MemberHeartbeat} then decides what to do. All others are counted and dropped: the address
+ * that incarnation; the {@link MemberHeartbeat} of its seat then decides what to do. All others are counted and dropped: the address
  * may have belonged to somebody else a minute ago, and answering strangers would let them use this agent for attacks on
  * others. An answer is as large as its request.
  *
@@ -31,16 +35,29 @@ public final class MemberAnswers implements Heartbeats {
     /** A ping asks for a repeat after a fifth of the interval. */
     private static final int REPEATS_IN_AN_INTERVAL = 5;
 
+    /** The way back to the sender of a datagram. */
+    sealed interface ReturnPath {
+        record Udp(SocketAddress sender) implements ReturnPath {}
+
+        record Tcp(Caller caller) implements ReturnPath {}
+    }
+
+    /** The ack that one seat may need again. */
+    private static final class LastAck {
+        private final Datagram datagram = new Datagram();
+        private @Nullable ReturnPath path;
+    }
+
     private final long memberHash;
     private final LeaseClock clock;
     private final StatusBoard board;
     private final Runnable keyWanted;
     private final HeartbeatCounts counts = new HeartbeatCounts();
-    private final MemberHeartbeat heartbeat = new MemberHeartbeat(Drift.BOUND);
+    private final SeatHeartbeats heartbeat = new SeatHeartbeats(() -> new MemberHeartbeat(Drift.BOUND));
     private final DatagramSeal seal = new DatagramSeal();
     private final HeartbeatKeys keys = new HeartbeatKeys();
-    private final Datagram lastAck = new Datagram();
-    private DatagramPath lastAckPath = DatagramPath.UDP;
+    private final List<LastAck> lastAcks =
+            Stream.generate(LastAck::new).limit(SeatHeartbeats.LAST_SEAT + 1).toList();
     private Runnable adopted = () -> {};
     private boolean keyAsked;
     private long keyAskedNanos;
@@ -91,11 +108,10 @@ public final class MemberAnswers implements Heartbeats {
      * Checks the lease before it processes the datagram: after a pause, the member must be fenced before anything else.
      *
      * @param answer receives the sealed answer, if there is one
-     * @param path how it arrived, and how to send the answer
      */
-    Fate receive(Datagram received, Datagram answer, DatagramPath path) {
+    Fate receive(Datagram received, Datagram answer, ReturnPath from) {
         board.fenceIfOver();
-        Fate fate = take(received, answer, path);
+        Fate fate = take(received, answer, from);
         counts.add(fate);
         if (fate == Fate.UNKNOWN_KEY && mayAskForKey()) {
             keyWanted.run();
@@ -103,7 +119,7 @@ public final class MemberAnswers implements Heartbeats {
         return fate;
     }
 
-    private synchronized Fate take(Datagram received, Datagram answer, DatagramPath path) {
+    private synchronized Fate take(Datagram received, Datagram answer, ReturnPath from) {
         if (!received.isWellFormed()) {
             return Fate.MALFORMED;
         }
@@ -121,21 +137,26 @@ public final class MemberAnswers implements Heartbeats {
             return Fate.FORGED;
         }
         return switch (received.type()) {
-            case PING -> acknowledge(received, answer, key, path);
-            case PROBE -> answer(received, answer, key, heartbeat.probed(received.incarnation()));
-            case CONFIRMATION -> confirm(received, path);
+            case PING -> acknowledge(received, answer, key, from);
+            case PROBE ->
+                answer(received, answer, key, heartbeat.seat(received.seat()).probed(received.incarnation()));
+            case CONFIRMATION ->
+                confirm(received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
             case ACK, PROBE_ANSWER -> Fate.STRANGE;
         };
     }
 
-    private Fate acknowledge(Datagram ping, Datagram answer, HeartbeatKey key, DatagramPath path) {
+    private Fate acknowledge(Datagram ping, Datagram answer, HeartbeatKey key, ReturnPath from) {
         long nowNanos = clock.nanos();
         long repeatAfterNanos = TimeUnit.MILLISECONDS.toNanos(ping.millis());
-        long number = heartbeat.pinged(ping.incarnation(), ping.epoch(), ping.sequence(), repeatAfterNanos, nowNanos);
+        long number = heartbeat
+                .seat(ping.seat())
+                .pinged(ping.incarnation(), ping.epoch(), ping.sequence(), repeatAfterNanos, nowNanos);
         Fate fate = answer(ping, answer, key, number);
         if (fate == Fate.ANSWERED) {
-            lastAck.beAgain(answer, number, nowNanos);
-            lastAckPath = path;
+            LastAck last = lastAcks.get(ping.seat());
+            last.datagram.beAgain(answer, number, nowNanos);
+            last.path = from;
             board.heardOf(ping.incarnation(), ping.view(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
         }
         return fate;
@@ -143,26 +164,33 @@ public final class MemberAnswers implements Heartbeats {
 
     /** The time until an ack must be repeated; 0 or less if it is due, and {@link Long#MAX_VALUE} if there is none. */
     synchronized long nanosToRepeat() {
-        return heartbeat.awaitsConfirmation() ? heartbeat.repeatDueNanos() - clock.nanos() : Long.MAX_VALUE;
+        long nanos = Long.MAX_VALUE;
+        for (int seat = 0; seat < lastAcks.size(); seat++) {
+            if (heartbeat.seat(seat).awaitsConfirmation()) {
+                nanos = Math.min(nanos, heartbeat.seat(seat).repeatDueNanos() - clock.nanos());
+            }
+        }
+        return nanos;
     }
 
-    /**
-     * If the last ack must be repeated, writes it to {@code ack}, sealed, and returns its path; otherwise returns null.
-     */
-    @Nullable DatagramPath repeat(Datagram ack) {
+    /** If an ack must be repeated, writes it to {@code ack}, sealed, and returns its path; otherwise returns null. */
+    @Nullable ReturnPath repeat(Datagram ack) {
         board.fenceIfOver();
         return repeatIfDue(ack);
     }
 
-    private synchronized @Nullable DatagramPath repeatIfDue(Datagram ack) {
-        HeartbeatKey key = keys.find(lastAck.keyId());
-        long number = heartbeat.repeated(clock.nanos());
-        if (number == MemberHeartbeat.NONE || key == null) {
-            return null;
+    private synchronized @Nullable ReturnPath repeatIfDue(Datagram ack) {
+        for (int seat = 0; seat < lastAcks.size(); seat++) {
+            LastAck last = lastAcks.get(seat);
+            HeartbeatKey key = keys.find(last.datagram.keyId());
+            long number = heartbeat.seat(seat).repeated(clock.nanos());
+            if (number != MemberHeartbeat.NONE && key != null) {
+                ack.beAgain(last.datagram, number, clock.nanos());
+                seal.seal(ack, key);
+                return last.path;
+            }
         }
-        ack.beAgain(lastAck, number, clock.nanos());
-        seal.seal(ack, key);
-        return lastAckPath;
+        return null;
     }
 
     private Fate answer(Datagram received, Datagram answer, HeartbeatKey key, long number) {
@@ -176,18 +204,23 @@ public final class MemberAnswers implements Heartbeats {
 
     private Fate confirm(Datagram confirmation, DatagramPath path) {
         long nowNanos = clock.nanos();
-        boolean counted = heartbeat.confirmed(
-                confirmation.incarnation(),
-                confirmation.epoch(),
-                confirmation.sequence(),
-                confirmation.memberSentNanos(),
-                TimeUnit.MILLISECONDS.toNanos(confirmation.millis()),
-                nowNanos);
+        boolean counted = heartbeat
+                .seat(confirmation.seat())
+                .confirmed(
+                        confirmation.incarnation(),
+                        confirmation.epoch(),
+                        confirmation.sequence(),
+                        confirmation.memberSentNanos(),
+                        TimeUnit.MILLISECONDS.toNanos(confirmation.millis()),
+                        nowNanos);
         if (!counted) {
             return Fate.STALE;
         }
         board.heardOf(confirmation.incarnation(), confirmation.view(), 0);
-        board.application().granted(TimeUnit.MILLISECONDS.toNanos(confirmation.millis()));
+        board.application()
+                .granted(
+                        TimeUnit.MILLISECONDS.toNanos(confirmation.millis()),
+                        confirmation.seat() != SeatHeartbeats.ONLY_SEAT);
         if (heartbeat.isValid(nowNanos)) {
             board.confirmed(heartbeat.incarnation(), nowNanos + heartbeat.leftNanos(nowNanos), path);
         }

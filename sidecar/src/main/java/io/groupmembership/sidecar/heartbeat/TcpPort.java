@@ -1,8 +1,6 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.heartbeat.Datagram;
-import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.sidecar.heartbeat.Caller.Kind;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The TCP side of the heartbeat port. Connections carry the same datagrams as UDP, one after the other, or requests if
@@ -38,7 +35,6 @@ final class TcpPort implements Closeable {
     private final MemberAnswers answers;
     private final HttpProbes probes;
     private final Set<Caller> callers = new HashSet<>();
-    private @Nullable Caller monitor;
     private final Datagram in = new Datagram();
     private final Datagram out = new Datagram();
 
@@ -141,13 +137,10 @@ final class TcpPort implements Closeable {
         }
         in.toReceive().put(bytes.flip());
         bytes.clear();
-        switch (answers.receive(in, out, DatagramPath.TCP)) {
+        switch (answers.receive(in, out, new MemberAnswers.ReturnPath.Tcp(caller))) {
             case ANSWERED -> {
                 caller.prove(System.nanoTime());
                 send(caller, out);
-                if (in.type() == DatagramType.PING) {
-                    monitor = caller;
-                }
             }
             case CONFIRMED -> caller.prove(System.nanoTime());
             case MALFORMED, FORGED -> end(caller);
@@ -163,9 +156,8 @@ final class TcpPort implements Closeable {
     }
 
     /** Repeats an ack over the connection of its ping, if that still exists. */
-    void repeat(Datagram ack) {
-        Caller caller = monitor;
-        if (caller != null && callers.contains(caller)) {
+    void repeat(Caller caller, Datagram ack) {
+        if (callers.contains(caller)) {
             try {
                 send(caller, ack);
             } catch (IOException e) {

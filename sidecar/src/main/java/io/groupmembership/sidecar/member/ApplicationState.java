@@ -28,6 +28,10 @@ public final class ApplicationState {
 
     private boolean refusesShrinking;
     private long intervalNanos;
+
+    /** True before the first confirmation, so that a warning about a single monitor is never given in vain. */
+    private boolean hasSeats = true;
+
     private StopTime stopTime = new StopTime(0, 0, 0, StopTime.Fit.SAFE);
     private Optional<String> refusal = Optional.empty();
     private boolean passedOver;
@@ -67,7 +71,7 @@ public final class ApplicationState {
     public void policy(long intervalMillis, long misses) {
         synchronized (board) {
             pinged(intervalMillis * NANOS_OF_MILLI);
-            granted(intervalNanos * misses);
+            granted(intervalNanos * misses, hasSeats);
         }
     }
 
@@ -77,15 +81,17 @@ public final class ApplicationState {
     }
 
     /** A confirmation has granted a lease of this length. */
-    public void granted(long leaseNanos) {
+    public void granted(long leaseNanos, boolean byOneOfThreeSeats) {
         synchronized (board) {
+            hasSeats = byOneOfThreeSeats;
             requestedStopTime.ifPresent(requested -> fit(requested, leaseNanos));
         }
     }
 
     private void fit(Duration requested, long leaseNanos) {
         StopTime before = stopTime;
-        stopTime = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
+        StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
+        stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
             return;
         }

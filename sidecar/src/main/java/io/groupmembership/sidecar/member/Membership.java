@@ -1,6 +1,8 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -65,7 +67,8 @@ public final class Membership {
     private final RandomGenerator random;
     private final Heartbeats heartbeats;
     private final boolean waitsWhenReplaced;
-    private volatile UUID instance = UUID.randomUUID();
+    private final Machine machine = Machine.ofThisProcess(System.getenv("GM_MACHINE"));
+    private volatile UUID instance = newInstance();
     private long highestHeld;
     private boolean member;
     private final Unreached unreached;
@@ -135,6 +138,10 @@ public final class Membership {
             UUID asking = instance;
             Thread.ofPlatform().name("look").daemon().start(() -> joinLoop.repeatOnce(asking));
         }
+    }
+
+    private UUID newInstance() {
+        return AgentInstance.of(machine, UUID.randomUUID());
     }
 
     /** Runs until the member's life has ended. */
@@ -211,7 +218,7 @@ public final class Membership {
                     endFollowing();
                     member = false;
                     admission = null;
-                    instance = UUID.randomUUID();
+                    instance = newInstance();
                     board.joining(instance);
                 }
                 case GroupFollower.Outcome.Gone gone -> {
@@ -328,7 +335,7 @@ public final class Membership {
                 return false;
             }
         }
-        instance = UUID.randomUUID();
+        instance = newInstance();
         board.joining(instance);
         return true;
     }

@@ -5,8 +5,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a group's members are monitored, and how large it may grow. Fields that are absent in a request get their
  * defaults.
+ *
+ * @param seats the number of nodes that monitor each member. In a request, 1 forbids three. In an answer it is 3, or
+ *     absent for one
+ * @param warning in an answer: why members have one seat, although the policy needs three
  */
 public record Policy(
         @Nullable Long intervalMillis,
         @Nullable Integer misses,
-        @Nullable Integer maxMembers) {}
+        @Nullable Integer maxMembers,
+        @Nullable Integer seats,
+        @Nullable String warning) {
+    public Policy(@Nullable Long intervalMillis, @Nullable Integer misses, @Nullable Integer maxMembers) {
+        this(intervalMillis, misses, maxMembers, null, null);
+    }
+}

@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
  *   2     1   version, 2
  *   3     1   type: 1 ping, 2 ack, 3 confirmation, 4 probe, 5 answer to a probe
  *   4     2   key id, unsigned
- *   6     2   zero
+ *   6     1   seat: 0, or 1 to 3 for a member with three monitors. Older agents drop those
+ *   7     1   zero
  *   8     8   member hash: see {@link MemberHash}
  *  16     8   incarnation
  *  24     4   assignment epoch
@@ -40,8 +41,8 @@ public final class Datagram {
     private static final byte VERSION = 2;
     private static final long HEAD = ((long) MAGIC << 48) | ((long) VERSION << 40);
 
-    /** Magic, version, and the two bytes that are zero. */
-    private static final long HEAD_FIXED = 0xFFFF_FF00_0000_FFFFL;
+    /** Magic, version, and the bits that are zero. */
+    private static final long HEAD_FIXED = 0xFFFF_FF00_0000_FCFFL;
 
     /** One byte more than a datagram has, to detect longer ones. */
     private final byte[] bytes = new byte[BYTES + 1];
@@ -79,6 +80,16 @@ public final class Datagram {
     /** 1 to 65535. */
     public int keyId() {
         return ((bytes[4] & 0xFF) << 8) | (bytes[5] & 0xFF);
+    }
+
+    /** 0 to 3. */
+    public int seat() {
+        return bytes[6];
+    }
+
+    /** Call this after the {@code be...} method of a ping or a confirmation, which writes seat 0. */
+    public void setSeat(int seat) {
+        bytes[6] = (byte) seat;
     }
 
     public long memberHash() {
@@ -150,7 +161,7 @@ public final class Datagram {
     }
 
     /**
-     * The answer to a ping or a probe, with the same key id, member, incarnation and epoch.
+     * The answer to a ping or a probe, with the same key id, seat, member, incarnation and epoch.
      *
      * @param sequence the member's own
      * @param sentNanos the present time by the member's clock
@@ -162,6 +173,7 @@ public final class Datagram {
             case ACK, CONFIRMATION, PROBE_ANSWER ->
                 throw new IllegalArgumentException("there is no answer to a " + asked.type());
         };
+        int seat = asked.seat();
         write(
                 type,
                 asked.keyId(),
@@ -173,10 +185,12 @@ public final class Datagram {
                 sentNanos,
                 0,
                 asked.sequence());
+        setSeat(seat);
     }
 
     /** Repeats the answer with a new sequence and time. */
     public void beAgain(Datagram answer, long sequence, long sentNanos) {
+        int seat = answer.seat();
         write(
                 answer.type(),
                 answer.keyId(),
@@ -188,6 +202,7 @@ public final class Datagram {
                 sentNanos,
                 0,
                 answer.answeredSequence());
+        setSeat(seat);
     }
 
     private void write(

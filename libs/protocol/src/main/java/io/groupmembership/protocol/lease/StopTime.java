@@ -37,6 +37,11 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
         return new StopTime(requestedNanos, marginNanos, roomNanos, fit);
     }
 
+    /** The same time for a member with three seats, whose lease a node's death does not shorten. */
+    public StopTime withSeats() {
+        return fit == Fit.TIGHT ? new StopTime(nanos, marginNanos, roomNanos, Fit.SAFE) : this;
+    }
+
     /** The longest stop time that a node's death can't cut into; not positive if there is none. */
     public long safeNanos() {
         return roomNanos - TAKEOVER_NANOS;

@@ -86,12 +86,27 @@ class DatagramTest {
     /** Authentic, and yet none: another version or a sixth type may mean anything. */
     @Example
     void otherVersionsTypesAndReservedBytesAreRefusedThoughSealed() {
-        for (int[] change : new int[][] {{0, 0}, {2, 1}, {2, 3}, {3, 0}, {3, 6}, {3, -1}, {6, 1}, {7, 1}}) {
+        for (int[] change : new int[][] {{0, 0}, {2, 1}, {2, 3}, {3, 0}, {3, 6}, {3, -1}, {6, 4}, {7, 1}}) {
             Datagram datagram = sealed(DatagramType.PING);
             datagram.bytes()[change[0]] = (byte) change[1];
             seal.seal(datagram, KEY);
             assertThat(received(sent(datagram)).isWellFormed()).isFalse();
         }
+    }
+
+    @Example
+    void answersRepeatTheSeatAndTheSealCoversIt() {
+        Datagram ping = sealed(DatagramType.PING);
+        ping.setSeat(3);
+        assertThat(isAccepted(received(sent(ping)))).isFalse();
+        seal.seal(ping, KEY);
+        assertThat(isAccepted(received(sent(ping)))).isTrue();
+
+        Datagram ack = new Datagram();
+        ack.beAnswerTo(ping, 1, 2);
+        ack.beAgain(ack, 2, 3);
+
+        assertThat(ack.seat()).isEqualTo(3);
     }
 
     @Example

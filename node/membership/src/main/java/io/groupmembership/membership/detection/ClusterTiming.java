@@ -27,6 +27,12 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
     /** The longest expected time without a leader, including the time to commit an entry. */
     static final long ELECTION_MILLIS = 1_200;
 
+    /** The longest election that was measured, until the next write. */
+    private static final long SLOW_ELECTION_MILLIS = 2_000;
+
+    /** With fewer misses, a single late round would fence a member, however many seats it has. */
+    private static final int LEAST_MISSES_OF_SEATS = 3;
+
     private static final long COMMIT_AND_HOPS_MILLIS = 100;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -57,9 +63,18 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
         return nodeTimeoutMillis * NANOS_PER_MILLI;
     }
 
+    /** One seat is enough if its lease outlasts the death of its node, even of the Raft leader. */
+    public GroupPolicy.Seats seatsFor(GroupPolicy policy) {
+        long spareMillis = spareMillis(policy);
+        if (spareMillis > SLOW_ELECTION_MILLIS || policy.misses() < LEAST_MISSES_OF_SEATS) {
+            return GroupPolicy.Seats.ONE;
+        }
+        return spareMillis > 0 ? GroupPolicy.Seats.THREE_IF_ROOM : GroupPolicy.Seats.THREE;
+    }
+
     /**
-     * Explains why a group's policy is not valid in this cluster; empty if it is. With a valid policy, the members of a
-     * dead node get another monitor before their leases expire.
+     * Explains why a policy does not work with one seat in this cluster; empty if it does. It works if the members of a
+     * dead follower get another monitor before their leases expire.
      */
     public Optional<String> refuses(GroupPolicy policy) {
         if (spareMillis(policy) > 0) {
@@ -70,7 +85,7 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
                 + " ms x " + policy.misses() + " a member counts on " + heldMillis + " ms, of which "
                 + Math.max(0, heldMillis - policy.intervalMillis()) + " ms are left when its next heartbeat is due, but"
                 + " replacing its monitor takes " + replacedMillis()
-                + " ms. Allow more misses, or shorten gm.node-timeout of the nodes, as gm up --fast does");
+                + " ms. Allow more misses");
     }
 
     private long replacedMillis() {

@@ -4,9 +4,10 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.GrantedLease;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
 
 /**
- * One member in one assignment epoch, as its monitor sees it.
+ * One seat of a member in one assignment epoch, as its monitor sees it.
  *
  * <p>The rule. A watch pings as in {@link PingRounds}: at once, so that a new member, or one whose monitor has died,
  * does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so it
@@ -58,7 +59,7 @@ public class MemberMonitor {
         this.begunNanos = nowNanos;
         this.policy = member.policy();
         this.dueNanos = hasLease(member) ? nowNanos : firstNanos;
-        this.rounds = new PingRounds(policy, dueNanos, firstNanos);
+        this.rounds = new PingRounds(policy, dueNanos, firstNanos, isOneOfThree());
         setPolicy(policy);
         if (member.member().revocation() != null) {
             revoke(member.member().revocation().reason(), nowNanos);
@@ -78,6 +79,15 @@ public class MemberMonitor {
 
     public int epoch() {
         return member.assignmentEpoch();
+    }
+
+    public int seat() {
+        return member.seat();
+    }
+
+    /** Whether the member has two more seats. */
+    public final boolean isOneOfThree() {
+        return member.seat() != SeatHeartbeats.ONLY_SEAT;
     }
 
     public GroupPolicy policy() {
@@ -123,9 +133,9 @@ public class MemberMonitor {
 
     /** Applies to further confirmations; granted leases don't change. */
     void setPolicy(GroupPolicy newPolicy) {
-        policy = newPolicy;
-        rounds.setPolicy(newPolicy);
-        leaseNanos = rounds.intervalNanos() * newPolicy.misses();
+        policy = newPolicy.forMember(member.member().spec());
+        rounds.setPolicy(policy);
+        leaseNanos = rounds.intervalNanos() * policy.misses();
     }
 
     // ---- turns
@@ -184,6 +194,11 @@ public class MemberMonitor {
     /** Whether this monitor was on time for enough of the missed rounds. */
     boolean provesSilence() {
         return rounds.proveSilence();
+    }
+
+    /** The number of missed rounds that prove silence. */
+    int enoughRounds() {
+        return rounds.enough();
     }
 
     /** Whether the member itself knows when its lease is over. */
@@ -270,7 +285,7 @@ public class MemberMonitor {
     }
 
     /** Crashed, or the reason for its revocation. */
-    LeaveReason reason() {
+    public LeaveReason reason() {
         return reason;
     }
 

@@ -1,6 +1,7 @@
 package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.lease.GrantedLease;
 
 /** The actions of a monitor. Each returns at once; lost ones are requested again. */
@@ -20,6 +21,12 @@ public interface MonitorActions {
     /** Send the member a ping with this sequence. */
     void ping(MemberMonitor watch, long sequence);
 
+    /** The member has missed a round. */
+    default void missed(MemberMonitor watch) {}
+
+    /** Tell the leader what one of three seats knows. */
+    void report(MemberMonitor watch, PeerMessage.SeatState state);
+
     /** Ask every other live node to probe the member, as in {@link PeerProbe}. */
     void askPeers(MemberMonitor watch);
 
@@ -29,7 +36,7 @@ public interface MonitorActions {
     /**
      * Propose another monitor, or this one with a new epoch.
      *
-     * @param to the nodeId of a node that has reached the member
+     * @param to the nodeId of a node that has reached the member, or is on another machine
      */
     void assign(MemberMonitor watch, String to);
 

@@ -2,6 +2,7 @@ package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.Evidence.Probe;
+import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.protocol.HeartbeatMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ record MonitorEvidence(String nodeId, int monitored, int silent) {
 
     private List<Probe> probes(MemberMonitor watch, long nowNanos) {
         List<Probe> probes = new ArrayList<>();
-        if (watch.isRevoked()) {
+        if (watch.isRevoked() && (watch.reason() != LeaveReason.CRASHED || watch.missed() == 0)) {
             probes.add(new Probe(nodeId, "lease", "waited for the revoked lease to expire"));
         } else if (watch.missed() > 0) {
             String result = "no answer to " + PingRounds.PINGS + " pings in each of " + watch.missed() + " rounds";

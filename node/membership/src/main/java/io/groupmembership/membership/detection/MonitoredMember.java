@@ -4,13 +4,46 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member that a node must monitor, from the replicated state.
  *
+ * @param policy the group's policy, of which only the part for this member is kept
  * @param view the number of the group's view, which pings carry
+ * @param seat a seat that the node holds
  */
-public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view) {
+public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat) {
+    public MonitoredMember {
+        policy = policy.forMember(member.spec());
+    }
+
+    /** For a member with one monitor, or a probe. */
+    public MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view) {
+        this(group, member, policy, view, SeatHeartbeats.ONLY_SEAT);
+    }
+
+    /** With the first seat of the node in this slot, which must hold one. */
+    public static MonitoredMember by(int slot, GroupKey group, Member member, GroupPolicy policy, long view) {
+        for (int seat : member.seatNumbers()) {
+            if (member.seat(seat).slot() == slot) {
+                return new MonitoredMember(group, member, policy, view, seat);
+            }
+        }
+        throw new IllegalArgumentException("the node in slot " + slot + " does not monitor " + member.spec());
+    }
+
+    /** The same member at another seat; null unless the same node holds that seat. */
+    public @Nullable MonitoredMember at(int otherSeat) {
+        if (otherSeat == seat) {
+            return this;
+        }
+        boolean held = member.seatNumbers().contains(otherSeat)
+                && member.seat(otherSeat).slot() == member.seat(seat).slot();
+        return held ? new MonitoredMember(group, member, policy, view, otherSeat) : null;
+    }
+
     public String memberId() {
         return member.memberId();
     }
@@ -19,8 +52,11 @@ public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy,
         return member.incarnation();
     }
 
+    /** The epoch of the seat. */
     public int assignmentEpoch() {
-        return member.assignmentEpoch();
+        return seat == SeatHeartbeats.ONLY_SEAT
+                ? member.assignmentEpoch()
+                : member.seat(seat).epoch();
     }
 
     public HeartbeatMode mode() {

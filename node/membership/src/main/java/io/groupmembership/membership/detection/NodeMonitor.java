@@ -1,13 +1,17 @@
 package io.groupmembership.membership.detection;
 
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.NodeLease;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,12 +37,15 @@ import org.jspecify.annotations.Nullable;
  *       members that can't be fenced.
  *   <li>A suspicion is a promise to stop confirming. It is repeated until its outcome is applied, and can only be
  *       withdrawn by committing a new epoch.
+ *   <li>A member on this node's machine goes to another node: see {@link SharedMachine}.
  * </ul>
+ *
+ * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} replaces the others.
  *
  * <p>Not thread-safe.
  */
 public class NodeMonitor {
-    /** Creates the leases; tests replace them. */
+    /** Creates the leases, and the rule for seats; tests replace them. */
     public interface Leases {
         Leases USUAL = new Leases() {};
 
@@ -53,6 +60,10 @@ public class NodeMonitor {
 
         default NodeLease ofNode(ClusterTiming timing) {
             return new NodeLease(timing.nodeLeaseNanos());
+        }
+
+        default SeatSilence ofSeats() {
+            return new SeatSilence();
         }
     }
 
@@ -69,6 +80,9 @@ public class NodeMonitor {
     private final FormerLeases former = new FormerLeases();
     private final SilentMembers silent = new SilentMembers();
     private final OtherNodes others;
+    private final SeatSilence seats;
+    private final SharedMachine machine;
+    private int onlySeats;
 
     /** @param phase a random time of less than the interval, in nanoseconds, until the first round */
     public NodeMonitor(
@@ -79,6 +93,8 @@ public class NodeMonitor {
             ToLongFunction<MonitoredMember> phase) {
         this.nodeId = nodeId;
         this.others = new OtherNodes(nodeId);
+        this.seats = leases.ofSeats();
+        this.machine = new SharedMachine(nodeId);
         this.timing = timing;
         this.leases = leases;
         this.actions = actions;
@@ -104,18 +120,32 @@ public class NodeMonitor {
 
     // ---- changes of the state
 
-    public void setOthers(Collection<String> nodeIds) {
-        others.set(nodeIds);
+    /** @param live all live nodes, with or without this one */
+    public void setNodes(List<NodeRecord> live) {
+        others.set(live.stream().map(NodeRecord::nodeId).toList());
+        machine.set(live);
     }
 
     /**
-     * This node is the member's monitor. A new assignment epoch starts a new watch; in the same one the policy and the
+     * This node monitors the member, at one seat or several. A new assignment epoch starts a new watch; in the same one the policy and the
      * revocation may have changed, and an older one is ignored.
      *
      * @return the watch, if one has begun
      */
     public Optional<MemberMonitor> assigned(MonitoredMember member, long nowNanos) {
-        MemberMonitor before = watches.get(member.incarnation());
+        for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
+            MonitoredMember held = member.at(seat);
+            if (held == null) {
+                end(member.incarnation(), seat);
+            } else if (seat != member.seat()) {
+                var _ = seated(held, nowNanos);
+            }
+        }
+        return seated(member, nowNanos);
+    }
+
+    private Optional<MemberMonitor> seated(MonitoredMember member, long nowNanos) {
+        MemberMonitor before = find(member.incarnation(), member.seat());
         if (before != null && before.epoch() >= member.assignmentEpoch()) {
             if (before.epoch() == member.assignmentEpoch()) {
                 follow(before, member, nowNanos);
@@ -135,7 +165,8 @@ public class NodeMonitor {
 
     private MemberMonitor begin(MonitoredMember member, long nowNanos, GrantedLease lease) {
         MemberMonitor watch = actions.begin(member, lease, nowNanos, nowNanos + phase.applyAsLong(member));
-        watches.put(watch.incarnation(), watch);
+        watches.put(key(watch.incarnation(), watch.seat()), watch);
+        onlySeats += watch.isOneOfThree() ? 0 : 1;
         actions.sooner(watch);
         return watch;
     }
@@ -144,26 +175,39 @@ public class NodeMonitor {
         if (!watch.policy().equals(member.policy())) {
             policyChanged(watch, member.policy());
         }
-        revoked(member.member(), nowNanos);
+        revoked(watch, member.member(), nowNanos);
     }
 
     /** The member was removed, or has another monitor. */
     public void gone(long incarnation) {
-        MemberMonitor watch = watches.get(incarnation);
+        for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
+            end(incarnation, seat);
+        }
+    }
+
+    private void end(long incarnation, int seat) {
+        MemberMonitor watch = find(incarnation, seat);
         if (watch != null) {
             end(watch);
         }
     }
 
     private void end(MemberMonitor watch) {
-        watches.remove(watch.incarnation());
+        watches.remove(key(watch.incarnation(), watch.seat()));
+        onlySeats -= watch.isOneOfThree() ? 0 : 1;
+        seats.forget(watch);
         silent.remove(watch);
         actions.ended(watch);
     }
 
     /** The membership will end when its lease expires. */
     public void revoked(Member member, long nowNanos) {
-        MemberMonitor watch = watches.get(member.incarnation());
+        for (int seat : member.seatNumbers()) {
+            revoked(find(member.incarnation(), seat), member, nowNanos);
+        }
+    }
+
+    private void revoked(@Nullable MemberMonitor watch, Member member, long nowNanos) {
         if (watch != null && member.revocation() != null) {
             watch.revoke(member.revocation().reason(), nowNanos);
             actions.sooner(watch);
@@ -190,16 +234,23 @@ public class NodeMonitor {
      */
     public void reconcile(Collection<MonitoredMember> members, long nowNanos) {
         former.begin(nowNanos);
-        Map<Long, MonitoredMember> wanted = HashMap.newHashMap(members.size());
-        members.forEach(member -> wanted.put(member.incarnation(), member));
+        Map<Long, MonitoredMember> wanted = LinkedHashMap.newLinkedHashMap(members.size());
+        for (MonitoredMember member : members) {
+            for (int seat : member.member().seatNumbers()) {
+                MonitoredMember held = member.at(seat);
+                if (held != null) {
+                    wanted.put(key(member.incarnation(), seat), held);
+                }
+            }
+        }
         for (MemberMonitor watch : List.copyOf(watches.values())) {
-            MonitoredMember member = wanted.get(watch.incarnation());
+            MonitoredMember member = wanted.get(key(watch.incarnation(), watch.seat()));
             if (member == null || member.assignmentEpoch() != watch.epoch()) {
                 end(watch);
             }
         }
-        for (MonitoredMember member : members) {
-            MemberMonitor watch = watches.get(member.incarnation());
+        for (MonitoredMember member : wanted.values()) {
+            MemberMonitor watch = find(member.incarnation(), member.seat());
             if (watch == null) {
                 begin(member, nowNanos, takenOver(member, nowNanos));
             } else {
@@ -208,8 +259,18 @@ public class NodeMonitor {
         }
     }
 
+    /** Incarnations are below 2^53. */
+    private static long key(long incarnation, int seat) {
+        return incarnation | ((long) seat << 60);
+    }
+
+    public @Nullable MemberMonitor find(long incarnation, int seat) {
+        return watches.get(key(incarnation, seat));
+    }
+
+    /** The watch of a member with one monitor. */
     public @Nullable MemberMonitor find(long incarnation) {
-        return watches.get(incarnation);
+        return find(incarnation, SeatHeartbeats.ONLY_SEAT);
     }
 
     public Collection<MemberMonitor> watches() {
@@ -231,18 +292,26 @@ public class NodeMonitor {
     public void turn(MemberMonitor watch, long nowNanos, boolean unread) {
         if (!isLeaseHeld(nowNanos)) {
             silent.remove(watch);
+            seats.forget(watch);
             watch.idle(nowNanos);
             return;
         }
         int wanted = watch.turn(nowNanos, unread);
         if ((wanted & MemberMonitor.ROUND_MISSED) != 0) {
-            silent.add(watch);
-            actions.askPeers(watch);
+            actions.missed(watch);
+            if (!watch.isOneOfThree()) {
+                silent.add(watch);
+                actions.askPeers(watch);
+            }
         }
         if ((wanted & MemberMonitor.PING) != 0) {
             actions.ping(watch, watch.nextSequence());
         }
-        decide(watch, wanted, nowNanos);
+        if (watch.isOneOfThree()) {
+            seats.turned(watch, wanted, nowNanos).ifPresent(state -> actions.report(watch, state));
+        } else {
+            decide(watch, wanted, nowNanos);
+        }
     }
 
     private void decide(MemberMonitor watch, int wanted, long nowNanos) {
@@ -270,7 +339,7 @@ public class NodeMonitor {
         if (!watch.provesSilence()) {
             return others.isEmpty() || !others.allFailed(watch.peers());
         }
-        return (silent.areAllOf(watches.size()) || !watch.hasLease()) && !others.allFailed(watch.peers());
+        return (silent.areAllOf(onlySeats) || !watch.hasLease()) && !others.allFailed(watch.peers());
     }
 
     private void suspect(MemberMonitor watch, long nowNanos) {
@@ -295,18 +364,30 @@ public class NodeMonitor {
             watch.retract(nowNanos);
             actions.sooner(watch);
         }
+        if (watch.isOneOfThree()) {
+            seats.acked(watch, nowNanos);
+        } else if (leaseNanos > 0) {
+            machine.betterMonitor(watch, nowNanos).ifPresent(other -> actions.assign(watch, other));
+        }
         return leaseNanos;
     }
 
     /** Another node has probed a member. */
     public void probed(long incarnation, int epoch, String by, boolean reached, long nowNanos) {
-        MemberMonitor watch = watches.get(incarnation);
+        MemberMonitor watch = find(incarnation);
         if (watch != null && watch.epoch() == epoch && silent.contains(watch)) {
             watch.peers().add(by, reached, nowNanos);
         }
     }
 
     // ---- evidence
+
+    /** What the leader is told about a member. */
+    public static Command.Target target(MemberMonitor watch, Evidence evidence) {
+        MonitoredMember member = watch.member();
+        return new Command.Target(
+                member.group(), member.memberId(), member.incarnation(), watch.epoch(), watch.reason(), evidence);
+    }
 
     public Evidence evidence(MemberMonitor watch, long nowNanos, Map<String, Long> health) {
         return new MonitorEvidence(nodeId, watches.size(), silent.size()).of(watch, nowNanos, health);

@@ -23,6 +23,7 @@ final class PingRounds {
 
     static final int PARTS = 5;
 
+    private final boolean isLenient;
     private long intervalNanos;
 
     /** The time from one round to the next: the interval, or an earlier shorter one until the next ack. */
@@ -42,8 +43,10 @@ final class PingRounds {
     /**
      * @param greetingNanos the time of the first ping
      * @param firstNanos the start of the first round, which is not earlier
+     * @param isLenient whether the monitor is late only after half of the interval, not after a fifth
      */
-    PingRounds(GroupPolicy policy, long greetingNanos, long firstNanos) {
+    PingRounds(GroupPolicy policy, long greetingNanos, long firstNanos, boolean isLenient) {
+        this.isLenient = isLenient;
         this.periodNanos = Long.MAX_VALUE;
         setPolicy(policy);
         this.roundNanos = firstNanos;
@@ -85,7 +88,11 @@ final class PingRounds {
         return proven >= enough();
     }
 
-    private int enough() {
+    private long latenessNanos() {
+        return isLenient ? periodNanos / 2 : partNanos();
+    }
+
+    int enough() {
         return Math.max(1, misses - 1);
     }
 
@@ -104,7 +111,7 @@ final class PingRounds {
         if (nowNanos - stepNanos < 0) {
             return 0;
         }
-        if (unread || nowNanos - stepNanos > partNanos()) {
+        if (unread || nowNanos - stepNanos > latenessNanos()) {
             late = true;
         }
         return step(nowNanos);
@@ -125,7 +132,7 @@ final class PingRounds {
         if (step == 0) {
             answered = false;
             unsent = 0;
-            late = nowNanos - roundNanos > partNanos();
+            late = nowNanos - roundNanos > latenessNanos();
         }
         step++;
         stepNanos = roundNanos + step * partNanos();

@@ -173,7 +173,7 @@ public final class RemovalBatcher {
     }
 
     private boolean isComplete(GroupKey group, Waiting waiting, MembershipState state, long nowNanos) {
-        long intervalNanos = state.policy(group).intervalMillis() * 1_000_000L;
+        long intervalNanos = state.policy(group).slowest().intervalMillis() * 1_000_000L;
         long waitedNanos = waiting.longestNanos() - timing.tickNanos();
         if (waiting.members() >= MANY && mayGrow(group, waiting, nowNanos)) {
             return waitedNanos >= 2 * intervalNanos;

@@ -137,8 +137,16 @@ public final class EntryCodec {
                 targets.forEach(target -> write(out, target));
             }
             case Command.PutPolicy(GroupKey group, GroupPolicy policy) -> {
-                write(out.putByte(4), group);
-                write(out, policy);
+                boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE;
+                write(out.putByte(withSeats ? 20 : 4), group);
+                write(out, policy, withSeats);
+            }
+            case Command.Condemn(List<Command.Condemned> members) -> {
+                out.putByte(21).putSize(members.size(), Command.Condemn.MAX_MEMBERS);
+                members.forEach(member -> {
+                    write(out, member.group());
+                    out.putString(member.memberId(), TEXT_BYTES).putLong(member.incarnation());
+                });
             }
             case Command.KvPut(String key, byte[] value, KvCondition condition) -> {
                 out.putByte(5).putString(key, TEXT_BYTES).putBytes(value, Limits.VALUE_BYTES);
@@ -261,7 +269,7 @@ public final class EntryCodec {
                 }
                 yield new Command.Remove(targets);
             }
-            case 4 -> new Command.PutPolicy(readGroup(in), readPolicy(in));
+            case 4, 20 -> new Command.PutPolicy(readGroup(in), readPolicy(in, tag == 20));
             case 5, 6 -> readKvWrite(in, tag);
             case 7 ->
                 new Command.NodeUp(
@@ -306,6 +314,13 @@ public final class EntryCodec {
             case 17 -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
             case 18 -> new Command.DeleteGroup(readGroup(in));
             case 19 -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
+            case 21 -> {
+                List<Command.Condemned> members = new ArrayList<>();
+                for (int left = in.getSize(Command.Condemn.MAX_MEMBERS); left > 0; left--) {
+                    members.add(new Command.Condemned(readGroup(in), in.getString(TEXT_BYTES), in.getLong()));
+                }
+                yield new Command.Condemn(members);
+            }
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
     }
@@ -356,21 +371,29 @@ public final class EntryCodec {
         return new GroupKey(in.getString(TEXT_BYTES), in.getString(TEXT_BYTES));
     }
 
-    public static void write(WireWriter out, GroupPolicy policy) {
+    public static void write(WireWriter out, GroupPolicy policy, boolean withSeats) {
         if (!isInterval(policy.intervalMillis())) {
             throw new IllegalArgumentException("invalid interval: " + policy.intervalMillis() + " ms");
         }
         out.putLong(policy.intervalMillis())
                 .putSize(policy.misses(), GroupPolicy.MAX_MISSES)
                 .putSize(policy.maxMembers(), Limits.MAX_MEMBERS);
+        if (withSeats) {
+            out.putByte(policy.seats().ordinal());
+        }
     }
 
-    public static GroupPolicy readPolicy(WireReader in) {
+    public static GroupPolicy readPolicy(WireReader in, boolean withSeats) {
         long intervalMillis = in.getLong();
         if (!isInterval(intervalMillis)) {
             throw new CorruptDataException("invalid interval: " + intervalMillis + " ms");
         }
-        return new GroupPolicy(intervalMillis, in.getSize(GroupPolicy.MAX_MISSES), in.getSize(Limits.MAX_MEMBERS));
+        GroupPolicy.Seats[] seats = GroupPolicy.Seats.values();
+        return new GroupPolicy(
+                intervalMillis,
+                in.getSize(GroupPolicy.MAX_MISSES),
+                in.getSize(Limits.MAX_MEMBERS),
+                withSeats ? seats[in.getSize(seats.length - 1)] : GroupPolicy.Seats.ONE);
     }
 
     private static boolean isInterval(long millis) {

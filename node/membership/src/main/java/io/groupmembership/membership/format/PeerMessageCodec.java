@@ -2,6 +2,7 @@ package io.groupmembership.membership.format;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
@@ -45,6 +46,11 @@ public final class PeerMessageCodec {
                             .putLong(question.incarnation())
                             .putSize(question.assignmentEpoch());
                 });
+            }
+            case PeerMessage.SeatReports(List<PeerMessage.SeatReport> reports) -> {
+                out.putByte(5).putSize(reports.size(), MOST);
+                reports.forEach(report -> EntryCodec.write(
+                        out.putByte(report.seat() - 1).putByte(report.state().ordinal()), report.target()));
             }
             case PeerMessage.Findings(String by, List<PeerMessage.Finding> findings) -> {
                 out.putByte(4).putString(by, TEXT_BYTES).putSize(findings.size(), MOST);
@@ -107,6 +113,17 @@ public final class PeerMessageCodec {
                     findings.add(new PeerMessage.Finding(in.getLong(), in.getSize(Integer.MAX_VALUE), in.getBoolean()));
                 }
                 yield new PeerMessage.Findings(by, findings);
+            }
+            case 5 -> {
+                List<PeerMessage.SeatReport> reports = new ArrayList<>();
+                PeerMessage.SeatState[] states = PeerMessage.SeatState.values();
+                for (int left = in.getSize(MOST); left > 0; left--) {
+                    reports.add(new PeerMessage.SeatReport(
+                            1 + in.getSize(Member.THREE_SEATS.size() - 1),
+                            states[in.getSize(states.length - 1)],
+                            EntryCodec.readTarget(in)));
+                }
+                yield new PeerMessage.SeatReports(reports);
             }
             default -> throw new CorruptDataException("unknown tag of a message: " + tag);
         };

@@ -17,6 +17,22 @@ public sealed interface PeerMessage {
     /** To the leader: these members are gone. */
     record Suspicions(List<Command.Target> targets) implements PeerMessage {}
 
+    /** To the leader: what seats know about members that have three. Needs format level 6. */
+    record SeatReports(List<SeatReport> reports) implements PeerMessage {}
+
+    /** @param target has the epoch of the seat */
+    record SeatReport(int seat, SeatState state, Command.Target target) {}
+
+    /** The order is part of the format. */
+    enum SeatState {
+        /** The member has missed a round. */
+        MISSING,
+        /** It seems to be gone. Only a hint: the seat confirms it again if it answers. */
+        SILENT,
+        /** It is revoked, and all that this seat has granted is over. That stays true forever. */
+        EXPIRED
+    }
+
     /** To every other node: can you reach these members? */
     record Questions(String asker, List<Question> questions) implements PeerMessage {}
 

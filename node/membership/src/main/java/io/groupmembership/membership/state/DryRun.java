@@ -31,12 +31,13 @@ final class DryRun extends MemberRules {
         this.tables = tables;
     }
 
-    /** The result of a join, an amendment, a deletion or a leader's write that changes nothing. Otherwise empty. */
+    /** The result of a join, an amendment, a deletion, a policy or a leader's write that changes nothing. Otherwise empty. */
     Optional<Result> resultIfUnchanged(Command command) {
         return switch (command) {
             case Command.Join join -> resultOf(join);
             case Command.Amend amend -> resultOf(amend);
             case Command.DeleteGroup delete -> refusalOf(delete);
+            case Command.PutPolicy put -> new PolicyRule(tables).refusalOf(put);
             case Command.IfLeader write -> new KeyRules(tables).refusalOf(write);
             default -> Optional.empty();
         };

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The groups by namespace and name, at most {@link Limits#GROUPS}, and how many members they have. */
 final class GroupTable {
     private final TreeMap<GroupKey, GroupState> groups = new TreeMap<>();
+    private final SeatLoad seatLoad = new SeatLoad();
     private long viewFloor;
     private int memberCount;
 
@@ -40,6 +41,10 @@ final class GroupTable {
         return memberCount;
     }
 
+    SeatLoad seatLoad() {
+        return seatLoad;
+    }
+
     long longestLeaseMillis() {
         long longest = GroupPolicy.DEFAULT.leaseMillis();
         for (GroupState group : groups.values()) {
@@ -65,6 +70,7 @@ final class GroupTable {
     void restore(GroupState group) {
         groups.put(group.key(), group);
         memberCount += group.members().size();
+        group.members().forEach(member -> seatLoad.add(member, group.policy()));
     }
 
     /** The group, or a new one that is not in the table yet; empty if the table is full and no group can be dropped. */

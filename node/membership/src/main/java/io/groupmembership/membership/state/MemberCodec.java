@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
@@ -9,6 +10,7 @@ import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -52,29 +54,42 @@ public final class MemberCodec {
     }
 
     static void writeGroups(WireWriter out, MembershipState state) {
+        boolean withSeats = state.level().includes(FormatLevel.SEATS);
         out.putSize(state.groupCount());
         for (GroupState group : state.groupStates()) {
             EntryCodec.write(out, group.key());
             out.putLong(group.view()).putLong(group.changedAtMillis()).putLong(group.changedAtIndex());
             out.putBoolean(group.ownPolicy().isPresent());
-            group.ownPolicy().ifPresent(policy -> EntryCodec.write(out, policy));
+            group.ownPolicy().ifPresent(policy -> EntryCodec.write(out, policy, withSeats));
             out.putSize(group.members().size());
-            group.members().forEach(member -> writeLiving(out, member, state.writesLeading()));
+            group.members().forEach(member -> {
+                writeLiving(out, member, state.writesLeading());
+                if (withSeats) {
+                    out.putBoolean(member.hasSeats());
+                    member.seats().forEach(seat -> out.putSize(seat.slot() + 1).putSize(seat.epoch()));
+                }
+            });
         }
     }
 
     static GroupState readGroup(WireReader in, int slots, int version) {
         GroupState group = new GroupState(EntryCodec.readGroup(in), in.getLong(), in.getLong(), in.getLong());
-        group.setOwnPolicy(in.getBoolean() ? Optional.of(EntryCodec.readPolicy(in)) : Optional.empty());
+        boolean withSeats = version >= Snapshot.WITH_SEATS;
+        group.setOwnPolicy(in.getBoolean() ? Optional.of(EntryCodec.readPolicy(in, withSeats)) : Optional.empty());
         for (int left = in.getSize(ANY_COUNT); left > 0; left--) {
             Member member = readMember(in, slots, version);
-            group.members()
-                    .add(
-                            version >= Snapshot.WITH_LEASES
-                                    ? readLease(in, member)
-                                    : member.withLeaseOf(group.policy().leaseMillis()));
+            member = version >= Snapshot.WITH_LEASES
+                    ? readLease(in, member)
+                    : member.withLeaseOf(group.policy().leaseMillis());
+            group.members().add(withSeats && in.getBoolean() ? member.seated(readSeats(in, slots)) : member);
         }
         return group;
+    }
+
+    private static List<Member.Seat> readSeats(WireReader in, int slots) {
+        return Member.THREE_SEATS.stream()
+                .map(_ -> new Member.Seat(in.getSize(slots) - 1, in.getSize(ANY_COUNT)))
+                .toList();
     }
 
     static void write(WireWriter out, Member member, boolean withLeading) {

@@ -140,6 +140,9 @@ class MemberRules {
             return Optional.of(
                     new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation()));
         }
+        if ((current == null || !current.hasSeats()) && lacksSeats(spec, group)) {
+            return Optional.of(PolicyRule.TOO_MANY_HEARTBEATS);
+        }
         if (current == null) {
             return group.members().size() >= group.policy().maxMembers()
                     ? Optional.of(new Result.Refused(
@@ -152,6 +155,12 @@ class MemberRules {
         return next.isNew(current) || !mayReplace(joiner, current)
                 ? Optional.of(new Result.Refused(Refusal.OTHER_INSTANCE, current.incarnation()))
                 : Optional.empty();
+    }
+
+    private boolean lacksSeats(MemberSpec joiner, GroupState group) {
+        return group.policy().seats() == GroupPolicy.Seats.THREE
+                && joiner.countsSeats()
+                && !tables.groups().seatLoad().hasRoomForMember(group.policy());
     }
 
     /** A joiner replaces only the incarnation that it names. Without one it never replaces a member with an agent. */
@@ -203,7 +212,7 @@ class MemberRules {
     }
 
     private Result joined(boolean created, Member member, GroupState group, long view) {
-        GroupPolicy policy = group.policy();
+        GroupPolicy policy = group.policy().forMember(member.spec());
         return new Result.Joined(
                 created,
                 member.incarnation(),
@@ -365,10 +374,13 @@ class MemberRules {
     }
 
     /** Removes a member, and adds its successor if one is waiting. */
-    private static void end(Member member, LeaveReason reason, Evidence evidence, NextView next) {
+    private void end(Member member, LeaveReason reason, Evidence evidence, NextView next) {
         next.remove(member, reason, evidence);
         if (member.revocation() != null) {
-            member.revocation().successor().ifPresent(next::add);
+            member.revocation()
+                    .successor()
+                    .filter(successor -> !lacksSeats(successor, next.group()))
+                    .ifPresent(next::add);
         }
     }
 
@@ -398,21 +410,22 @@ class MemberRules {
         return member.incarnation() == target.incarnation() && member.assignmentEpoch() == target.assignmentEpoch();
     }
 
-    Result putPolicy(Command.PutPolicy put, Applying applying) {
-        Optional<GroupState> group = tables.groups().getOrNew(put.group(), applying);
-        if (group.isEmpty()) {
-            return new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
+    Result condemn(Command.Condemn condemn, Applying applying) {
+        for (Command.Condemned one : condemn.members()) {
+            Result _ = of(
+                    one.group(),
+                    one.memberId(),
+                    OptionalLong.of(one.incarnation()),
+                    applying,
+                    (member, next) -> mayCondemn(member)
+                            ? revoke(member, new Revocation(LeaveReason.CRASHED, Optional.empty()), next)
+                            : new Result.Done());
         }
-        tables.groups().enter(group.get(), applying);
-        // the default does not count as the group's own policy, so that a group that was reset to it may be dropped to
-        // make room for others
-        group.get().setOwnPolicy(Optional.of(put.policy()).filter(policy -> !policy.equals(GroupPolicy.DEFAULT)));
-        long leaseMillis = group.get().policy().leaseMillis();
-        for (Member member : group.get().members().toArray()) {
-            group.get().members().replace(member.withLeaseOf(leaseMillis));
-        }
-        applying.events().policyChanged(put.group(), put.policy());
         return new Result.Done();
+    }
+
+    boolean mayCondemn(Member member) {
+        return member.hasSeats() && member.revocation() == null;
     }
 
     /** The group's removal records stay, so that a late repetition of a join can't bring a member back. */

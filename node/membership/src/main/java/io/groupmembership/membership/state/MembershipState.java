@@ -160,7 +160,8 @@ public final class MembershipState {
             case Command.Leave leave -> members.leave(leave, applying);
             case Command.Withdraw withdraw -> members.withdraw(withdraw, applying);
             case Command.Remove remove -> members.remove(remove, applying);
-            case Command.PutPolicy put -> members.putPolicy(put, applying);
+            case Command.Condemn condemn -> members.condemn(condemn, applying);
+            case Command.PutPolicy put -> new PolicyRule(tables).put(put, applying);
             case Command.KvWrite write -> keys.write(write, applying);
             case Command.IfLeader write -> keys.writeIfLeader(write, applying);
             case Command.NodeUp up -> nodes.nodeUp(up, applying);
@@ -391,7 +392,7 @@ public final class MembershipState {
             GroupView.Summary summary = new GroupView.Summary(
                     group.key(), group.view(), group.members().size(), group.leader(), group.changedAtMillis());
             group.members().forEach(member -> {
-                if (member.monitorSlot() == slot) {
+                if (member.seatsAt(slot) > 0) {
                     visitor.accept(summary, member);
                 }
             });

@@ -1,6 +1,7 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -63,16 +64,21 @@ final class NextView {
                 MonitorAssignment.place(group.key(), spec),
                 tables.nodes(),
                 tables.groups().memberCount());
-        tables.nodes().addLoad(slot, 1);
+        GroupPolicy policy = group.policy();
         Member member = new Member(
                 spec,
                 incarnation,
                 1,
                 slot,
-                Math.toIntExact(group.policy().leaseMillis()),
+                Math.toIntExact(policy.forMember(spec).leaseMillis()),
                 0,
                 null,
                 spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading);
+        if (policy.wantsSeatsFor(spec) && tables.groups().seatLoad().hasRoomForMember(policy)) {
+            member = SeatAssignment.seat(group.key(), member, member.assignmentEpoch(), tables.nodes());
+        }
+        tables.nodes().addLoad(member.monitorSlot(), 1);
+        tables.groups().seatLoad().add(member, policy);
         group.members().add(member);
         tables.kept().joined(group.key(), spec);
         joined.add(member.inHistory());
@@ -84,6 +90,7 @@ final class NextView {
         group.members().remove(member);
         tables.groups().addMembers(-1);
         tables.nodes().addLoad(member.monitorSlot(), -1);
+        tables.groups().seatLoad().remove(member, group.policy());
         left.add(new ViewChange.Left(member.inHistory(), reason));
         tables.removals()
                 .add(new RemovalRecord(

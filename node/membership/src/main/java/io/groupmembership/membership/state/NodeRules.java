@@ -9,6 +9,7 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** The rules for nodes: their registration, and the assignment of monitors when a node comes, goes or restarts. */
 class NodeRules {
@@ -66,15 +67,29 @@ class NodeRules {
     void booted(NodeRecord node, Applying applying) {
         tables.nodes().put(node);
         applying.events().nodeChanged(node);
-        reassign(applying, (group, member) -> member.monitorSlot() == node.slot() ? node.slot() : AS_BEFORE);
+        reassign(
+                applying,
+                (group, member) -> member.monitorSlot() == node.slot() ? node.slot() : AS_BEFORE,
+                (group, member) -> afterBoot(node.slot(), member));
+    }
+
+    Member afterBoot(int slot, Member seated) {
+        return SeatAssignment.renewedAt(slot, seated);
+    }
+
+    Member withLiveNodes(GroupKey group, Member seated) {
+        return SeatAssignment.withLiveNodes(group, seated, tables.nodes());
     }
 
     /** Gives a node that has become live its share of the members. */
     private void spread(NodeRecord node, Applying applying) {
-        reassign(applying, (group, member) -> {
-            int slot = monitorWith(node.slot(), group, member);
-            return slot == member.monitorSlot() ? AS_BEFORE : slot;
-        });
+        reassign(
+                applying,
+                (group, member) -> {
+                    int slot = monitorWith(node.slot(), group, member);
+                    return slot == member.monitorSlot() ? AS_BEFORE : slot;
+                },
+                (group, member) -> SeatAssignment.sharedWith(node.slot(), withLiveNodes(group, member)));
     }
 
     /**
@@ -118,7 +133,8 @@ class NodeRules {
                                 MonitorAssignment.place(group, member.spec()),
                                 tables.nodes(),
                                 tables.groups().memberCount())
-                        : AS_BEFORE);
+                        : AS_BEFORE,
+                this::withLiveNodes);
         return new Result.Done();
     }
 
@@ -139,15 +155,17 @@ class NodeRules {
                 .members()
                 .find(assignment.memberId())
                 .filter(member -> member.incarnation() == assignment.incarnation()
-                        && member.assignmentEpoch() == assignment.assignmentEpoch())
-                .ifPresent(member -> assign(
+                        && member.assignmentEpoch() == assignment.assignmentEpoch()
+                        && !member.hasSeats())
+                .ifPresent(member -> move(
+                        tables,
                         group.get(),
                         member,
                         member.assignedTo(to.get().slot(), assignment.heard() ? 0 : member.unheardMoves() + 1),
                         applying));
     }
 
-    private void assign(GroupState group, Member before, Member moved, Applying applying) {
+    static void move(Tables tables, GroupState group, Member before, Member moved, Applying applying) {
         tables.nodes().addLoad(before.monitorSlot(), -1);
         tables.nodes().addLoad(moved.monitorSlot(), 1);
         group.members().replace(moved);
@@ -160,15 +178,25 @@ class NodeRules {
         int of(GroupKey group, Member member);
     }
 
-    /** Visits all members, by group and join order. */
-    private void reassign(Applying applying, Monitors monitors) {
+    /**
+     * Visits all members, by group and join order.
+     *
+     * @param seats returns a member that has three seats with its new ones, or unchanged
+     */
+    private void reassign(Applying applying, Monitors monitors, BiFunction<GroupKey, Member, Member> seats) {
         for (GroupState group : tables.groups().all()) {
             for (Member member : group.members().toArray()) {
-                int slot = monitors.of(group.key(), member);
-                if (slot != AS_BEFORE) {
-                    assign(group, member, member.assignedTo(slot), applying);
+                Member moved = member.hasSeats()
+                        ? seats.apply(group.key(), member)
+                        : at(monitors.of(group.key(), member), member);
+                if (moved.assignmentEpoch() != member.assignmentEpoch()) {
+                    move(tables, group, member, moved, applying);
                 }
             }
         }
+    }
+
+    private static Member at(int slot, Member member) {
+        return slot == AS_BEFORE ? member : member.assignedTo(slot);
     }
 }

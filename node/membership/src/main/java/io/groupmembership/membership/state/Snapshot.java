@@ -49,6 +49,7 @@ public final class Snapshot {
     static final int WITH_LEASES = 2;
 
     static final int WITH_AMENDMENTS = 3;
+    static final int WITH_SEATS = 7;
 
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;

@@ -5,6 +5,7 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.TestCluster;
 import io.groupmembership.protocol.HeartbeatMode;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class MonitorTranscript implements MonitorActions {
     private long acks;
 
     MonitorTranscript() {
-        monitor.setOthers(List.of("node-1", "node-2", "node-3"));
+        monitor.setNodes(LiveNodes.named("node-1", "node-2", "node-3"));
     }
 
     // ---- members
@@ -201,6 +202,11 @@ final class MonitorTranscript implements MonitorActions {
     public void ping(MemberMonitor watch, long sequence) {
         write("ping", watch, "");
         pinged.add(watch);
+    }
+
+    @Override
+    public void report(MemberMonitor watch, PeerMessage.SeatState state) {
+        write("report", watch, " " + state);
     }
 
     @Override

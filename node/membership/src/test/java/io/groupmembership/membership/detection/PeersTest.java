@@ -2,7 +2,6 @@ package io.groupmembership.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,7 +88,7 @@ class PeersTest {
         node.finds("node-3", 1, true);
 
         // when
-        node.monitor.setOthers(List.of("node-2", "node-3"));
+        node.monitor.setNodes(LiveNodes.named("node-2", "node-3"));
         node.until(18_000);
 
         // then

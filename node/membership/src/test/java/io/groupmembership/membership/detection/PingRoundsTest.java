@@ -15,7 +15,7 @@ class PingRoundsTest {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
 
-    private final PingRounds rounds = new PingRounds(new GroupPolicy(5_000, 3, 1_000), 0, 2 * SECOND);
+    private final PingRounds rounds = new PingRounds(new GroupPolicy(5_000, 3, 1_000), 0, 2 * SECOND, false);
 
     /** Turns that come so many milliseconds after they are due, until then: "12 ping", "16 missed". */
     private List<String> turnsUntil(long seconds, long afterMillis, boolean unread) {

@@ -2,7 +2,6 @@ package io.groupmembership.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,7 @@ class SelfMistrustTest {
         node.finds("node-1", 4, false);
 
         // when
-        node.monitor.setOthers(List.of("node-1"));
+        node.monitor.setNodes(LiveNodes.named("node-1"));
         node.until(22_000);
 
         // then
@@ -109,7 +108,7 @@ class SelfMistrustTest {
         watchesManyWhichFall(8);
 
         // when
-        node.monitor.setOthers(List.of());
+        node.monitor.setNodes(LiveNodes.named());
         node.until(22_000);
 
         // then

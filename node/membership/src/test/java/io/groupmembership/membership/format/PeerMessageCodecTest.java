@@ -23,6 +23,10 @@ class PeerMessageCodecTest {
                 new PeerMessage.Report(new Command.Beat("node-1", -5, 17, 99), Map.of(GROUP, 3)),
                 new PeerMessage.Suspicions(
                         List.of(new Command.Target(GROUP, "a", 7, 2, LeaveReason.CRASHED, TestCluster.SILENCE))),
+                new PeerMessage.SeatReports(List.of(new PeerMessage.SeatReport(
+                        3,
+                        PeerMessage.SeatState.EXPIRED,
+                        new Command.Target(GROUP, "a", 7, 2, LeaveReason.EVICTED, TestCluster.SILENCE)))),
                 new PeerMessage.Questions("node-2", List.of(new PeerMessage.Question(GROUP, "a", 7, 2))),
                 new PeerMessage.Findings("node-3", List.of(new PeerMessage.Finding(7, 2, true))));
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -32,11 +34,15 @@ final class Checks {
     private final Map<UUID, Long> instances = new HashMap<>();
     private final Set<Long> removed = new HashSet<>();
     private final Map<Long, List<Client>> holders = new HashMap<>();
+    private final Map<Long, LeaveReason> reasons = new HashMap<>();
     private int removals;
     private int falseRemovals;
 
     /** Is told of each removal, when the first node installs it. */
     BiConsumer<Member, ViewChange> whenLeft = (member, change) -> {};
+
+    /** Live members that a trial may rightly remove. */
+    final Set<Client> excused = new HashSet<>();
 
     Checks(Simulation simulation) {
         this.simulation = simulation;
@@ -87,9 +93,25 @@ final class Checks {
         change.left().forEach(left -> left(left.member(), left.reason(), change));
     }
 
+    /** Validity: only the named incarnation is condemned, and the first reason for a membership's end stays. */
+    void revoked(Node node, Member member, Command command) {
+        LeaveReason reason = Objects.requireNonNull(member.revocation()).reason();
+        if (command instanceof Command.Condemn(List<Command.Condemned> named)
+                && named.stream().noneMatch(one -> one.incarnation() == member.incarnation())) {
+            throw new Violation(
+                    "validity: " + node.nodeId + " condemns " + member.memberId() + " for another's silence");
+        }
+        LeaveReason first = reasons.putIfAbsent(member.incarnation(), reason);
+        if (first != null && first != reason) {
+            throw new Violation(
+                    "validity: " + member.memberId() + " was revoked as " + first + ", and now as " + reason);
+        }
+    }
+
     /** A cluster that has lost entries may admit an instance again, or still have a member that was removed. */
     void forgetLostEntries() {
         instances.clear();
+        reasons.clear();
         removed.clear();
     }
 
@@ -130,7 +152,7 @@ final class Checks {
                 }
                 if (reason == LeaveReason.CRASHED && client.runs() && client.wants) {
                     falseRemovals++;
-                    if (simulation.isCalm()) {
+                    if (simulation.isCalm() && !excused.contains(client)) {
                         throw new Violation(
                                 "accuracy: " + client.name() + " lives, nothing is amiss, and it is removed");
                     }

@@ -6,8 +6,10 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,14 @@ class Client extends Actor {
     final GroupKey group;
     final String memberId;
     private final HeartbeatMode mode;
-    final MemberHeartbeat heartbeat;
+    final SeatHeartbeats heartbeat;
+
+    /** Whether its agent is of a release without seats. */
+    private final boolean isOld;
+
+    /** The place of the node whose machine it shares, if there is such a node. */
+    final int machine;
+
     private final Simulation simulation;
     private final World world;
     private final SplittableRandom random;
@@ -40,7 +49,7 @@ class Client extends Actor {
 
     private OptionalLong replaces = OptionalLong.empty();
     private int asking;
-    private long lastAck;
+    private final long[] lastAcks = new long[SeatHeartbeats.LAST_SEAT + 1];
     private long quietNanos;
 
     Client(Simulation simulation, int place, long number, GroupKey group, String memberId, Clock clock) {
@@ -52,8 +61,16 @@ class Client extends Actor {
         this.world = simulation.world;
         this.group = group;
         this.memberId = memberId;
-        this.heartbeat = simulation.parts.memberHeartbeat(this::clockNow);
-        this.instance = new UUID(random.nextLong(), random.nextLong());
+        this.heartbeat = simulation.parts.seatHeartbeats(this::clockNow);
+        SplittableRandom ofAgent = new SplittableRandom(number + 2);
+        this.isOld = !simulation.plan.hasCurrentAgents() || ofAgent.nextInt(10) == 0;
+        this.machine = ofAgent.nextInt(4);
+        this.instance = newInstance();
+    }
+
+    private UUID newInstance() {
+        UUID any = new UUID(random.nextLong(), random.nextLong());
+        return isOld && !simulation.parts.oldAgentsAnnounceSeats() ? any : AgentInstance.of(Node.machine(machine), any);
     }
 
     long clockNow() {
@@ -181,7 +198,7 @@ class Client extends Actor {
 
     void anew() {
         heartbeat.end();
-        instance = new UUID(random.nextLong(), random.nextLong());
+        instance = newInstance();
         replaces = OptionalLong.empty();
         join();
     }
@@ -215,44 +232,62 @@ class Client extends Actor {
 
     // ---- heartbeats
 
-    void pinged(Node monitor, long incarnation, int epoch, long sequence, long repeatNanos, long view) {
-        long ack = heartbeat.pinged(incarnation, epoch, sequence, repeatNanos, clockNow());
-        acknowledge(monitor, incarnation, epoch, ack);
+    /** The fields that all datagrams of one watch share. */
+    record Address(Node monitor, long incarnation, int seat, int epoch) {}
+
+    /** An old agent drops the datagrams of seats 1 to 3 as malformed. */
+    private boolean drops(Address from) {
+        return isOld && from.seat() != SeatHeartbeats.ONLY_SEAT;
+    }
+
+    private MemberHeartbeat seatOf(Address from) {
+        return heartbeat.seat(simulation.parts.countedSeat(from.seat(), from.monitor()));
+    }
+
+    void pinged(Address from, long sequence, long repeatNanos, long view) {
+        if (drops(from)) {
+            return;
+        }
+        long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
+        acknowledge(from, ack);
         if (ack != MemberHeartbeat.NONE) {
             heardOf(view, 5 * repeatNanos);
         }
         simulation.checks.touched(this);
     }
 
-    private void acknowledge(Node monitor, long incarnation, int epoch, long ack) {
+    private void acknowledge(Address to, long ack) {
         if (ack != MemberHeartbeat.NONE) {
             long sent = clockNow();
-            simulation.toNodeByUdp(this, monitor, () -> monitor.heartbeats.acked(incarnation, epoch, ack, sent));
-            lastAck = ack;
-            repeatLater(monitor, incarnation, epoch);
+            simulation.toNodeByUdp(
+                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, sent));
+            lastAcks[to.seat()] = ack;
+            repeatLater(to, ack);
         }
     }
 
-    private void repeatLater(Node monitor, long incarnation, int epoch) {
-        long ack = lastAck;
-        if (heartbeat.awaitsConfirmation()) {
-            world.timer(this, clock.trueTimeOf(heartbeat.repeatDueNanos()) + 1, () -> {
-                if (lastAck == ack) {
-                    acknowledge(monitor, incarnation, epoch, heartbeat.repeated(clockNow()));
+    private void repeatLater(Address to, long ack) {
+        MemberHeartbeat seat = seatOf(to);
+        if (seat.awaitsConfirmation()) {
+            world.timer(this, clock.trueTimeOf(seat.repeatDueNanos()) + 1, () -> {
+                if (lastAcks[to.seat()] == ack) {
+                    acknowledge(to, seat.repeated(clockNow()));
                 }
             });
         }
     }
 
     void probed(Node prober, long incarnation, Runnable answer) {
-        if (heartbeat.probed(incarnation) != MemberHeartbeat.NONE) {
+        if (heartbeat.seat(SeatHeartbeats.ONLY_SEAT).probed(incarnation) != MemberHeartbeat.NONE) {
             simulation.toNodeByUdp(this, prober, answer);
         }
         simulation.checks.touched(this);
     }
 
-    void confirmed(long incarnation, int epoch, long sequence, long ackSentNanos, long leaseNanos, long view) {
-        if (heartbeat.confirmed(incarnation, epoch, sequence, ackSentNanos, leaseNanos, clockNow())) {
+    void confirmed(Address from, long sequence, long ackSentNanos, long leaseNanos, long view) {
+        if (!drops(from)
+                && seatOf(from)
+                        .confirmed(from.incarnation(), from.epoch(), sequence, ackSentNanos, leaseNanos, clockNow())) {
             granted(leaseNanos);
             heardOf(view, 0);
         }

@@ -80,7 +80,7 @@ final class Disasters extends Faults {
 
     private void begin() {
         append(new Command.PutPolicy(PAYMENTS, simulation.plan.policy()));
-        append(new Command.PutPolicy(ORDERS, Plan.POLICIES.getFirst()));
+        append(new Command.PutPolicy(ORDERS, simulation.plan.policies().getFirst()));
         simulation.raft.resume();
         simulation.nodes().stream().filter(node -> !node.alive).forEach(Node::restart);
     }

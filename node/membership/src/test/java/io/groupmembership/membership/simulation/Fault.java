@@ -48,6 +48,10 @@ record Fault(Kind kind, long atMillis, long seed) {
             case STOP_LEADER_OF_CUT -> ofNodes.stopLeaderWithCut();
             case APPLICATIONS -> simulation.hasApplications = true;
             case COMMANDS -> simulation.hasCommands = true;
+            case CURRENT_AGENTS -> {} // read from the plan, because it sets the nodes' timing
+            case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
+            case SEAT_THE_SUSPECTED -> ofMembers.seatTheSuspected();
+            case CUT_SEATS -> ofMembers.cutSeats();
             case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
             case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
@@ -116,7 +120,11 @@ record Fault(Kind kind, long atMillis, long seed) {
         FORCED_RECOVERY,
         RESTORE,
         COMMANDS,
-        FAIL_CHECK
+        FAIL_CHECK,
+        CURRENT_AGENTS,
+        BRIEFLY_SILENCE_MEMBER,
+        CUT_SEATS,
+        SEAT_THE_SUSPECTED
     }
 
     /** From what a plan for the lead draws in addition. */
@@ -136,6 +144,18 @@ record Fault(Kind kind, long atMillis, long seed) {
     /** From what a plan with commands and checks draws in addition. */
     static final List<Kind> OF_COMMANDS = List.of(
             Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.PAUSE_MEMBER, Kind.KILL_MEMBER, Kind.SHRINK_POLICY);
+
+    /** What a plan with three seats draws in addition. */
+    static final List<Kind> OF_SEATS = List.of(
+            Kind.BRIEFLY_SILENCE_MEMBER,
+            Kind.BRIEFLY_SILENCE_MEMBER,
+            Kind.CUT_SEATS,
+            Kind.CUT_SEATS,
+            Kind.SEAT_THE_SUSPECTED,
+            Kind.POLICY,
+            Kind.EVICT,
+            Kind.SLOW_LOG,
+            Kind.STRAND_NODE);
 
     /** From what a plan draws; what stands here more than once is drawn more often. */
     static final List<Kind> DRAWN = List.of(

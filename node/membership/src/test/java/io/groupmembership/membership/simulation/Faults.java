@@ -29,7 +29,9 @@ abstract class Faults {
         for (int second = 1; second < 3; second++) {
             simulation.world.at(second * World.SECOND, () -> {
                 simulation.raft.propose(node, new Command.PutPolicy(PAYMENTS, simulation.plan.policy()));
-                simulation.raft.propose(node, new Command.PutPolicy(ORDERS, Plan.POLICIES.getFirst()));
+                simulation.raft.propose(
+                        node,
+                        new Command.PutPolicy(ORDERS, simulation.plan.policies().getFirst()));
             });
         }
     }

@@ -320,6 +320,10 @@ final class LeadAgent extends Client {
 
     // ---- the check and the command
 
+    boolean knowsThatItLeads() {
+        return believes() && candidacy.leads();
+    }
+
     boolean isChecked() {
         return role != Role.UNCHECKED;
     }

@@ -89,13 +89,20 @@ final class LeadChecks {
             }
             Optional<Member> leader = state.leader(agent.group);
             // without a lease, the view is all that an application has
-            boolean known = leader.filter(one -> !one.hasLease()).isPresent() || someoneLeads(agent.group);
+            boolean known = leader.filter(one -> !one.hasLease()).isPresent()
+                    || someoneLeads(agent.group)
+                    // a short lease may have ended for an application that only polls
+                    || (leader.filter(Member::hasSeats).isPresent() && anAgentLeads(agent.group));
             if (!known) {
                 throw new Violation(
                         "no leader: " + agent.name() + " may lead, but no application leads; the view names "
                                 + leader.map(Member::memberId).orElse("nobody"));
             }
         }
+    }
+
+    boolean anAgentLeads(GroupKey group) {
+        return simulation.agents().stream().anyMatch(agent -> agent.group.equals(group) && agent.knowsThatItLeads());
     }
 
     boolean someoneLeads(GroupKey group) {

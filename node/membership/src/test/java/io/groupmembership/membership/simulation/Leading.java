@@ -4,7 +4,9 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.RemovalBatcher;
+import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.format.RemoveCommands;
+import io.groupmembership.membership.peers.PeerMessage;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,11 +17,13 @@ final class Leading {
     private final Node node;
     private final NodeLiveness roll;
     private final RemovalBatcher cut;
+    private final SeatVotes votes;
 
     Leading(Simulation simulation, Node node) {
         this.simulation = simulation;
         this.node = node;
         this.roll = simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow());
+        this.votes = simulation.parts.seatVotes(node.clockNow());
         this.cut = new RemovalBatcher(simulation.timing);
     }
 
@@ -38,7 +42,17 @@ final class Leading {
         cut.suspected(target, node.clockNow());
     }
 
+    void voted(PeerMessage.SeatReport report) {
+        votes.heard(report, node.clockNow());
+        countVotes();
+    }
+
+    private void countVotes() {
+        votes.due(node.state, node.clockNow()).forEach(command -> simulation.raft.proposeAsLeader(node, command));
+    }
+
     void turn() {
+        countVotes();
         roll.turn(simulation.log.size() - 1L, node.state.nodes(), node.state::longestLeaseMillis, node.clockNow())
                 .forEach(command -> simulation.raft.proposeAsLeader(node, command));
         RemoveCommands.of(cut.due(node.state, node.clockNow()))

@@ -6,11 +6,13 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.membership.detection.LiveNodes;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.PeerProbe;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
@@ -65,7 +67,7 @@ final class LossyMember implements MonitorActions {
         this.random = new SplittableRandom(seed);
         this.monitor = new NodeMonitor(
                 "node-0", ClusterTiming.USUAL, new AlwaysHeld(), this, member -> random.nextLong(INTERVAL_NANOS));
-        monitor.setOthers(List.of("node-1", "node-2"));
+        monitor.setNodes(LiveNodes.named("node-1", "node-2"));
         for (int other = 1; other <= OTHER_MEMBERS; other++) {
             monitor.assigned(member(other, 1), nowNanos);
         }
@@ -175,6 +177,11 @@ final class LossyMember implements MonitorActions {
     }
 
     // ---- probes by the others
+
+    @Override
+    public void report(MemberMonitor watch, PeerMessage.SeatState state) {
+        throw new IllegalStateException("this member has one seat");
+    }
 
     @Override
     public void askPeers(MemberMonitor of) {

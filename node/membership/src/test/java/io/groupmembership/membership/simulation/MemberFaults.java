@@ -2,6 +2,8 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
@@ -116,6 +118,55 @@ final class MemberFaults extends Faults {
         });
     }
 
+    /** For about a lease, so that it answers again while it is being condemned. Another process may want its name. */
+    void silenceBriefly() {
+        anyMember(client -> {
+            long nanos = leaseNanos(client) * between(70, 130) / 100;
+            simulation.nodes().forEach(node -> cutFor(node, client, nanos));
+            if (chance(0.2)) {
+                again(client, between(0, nanos));
+            }
+        });
+    }
+
+    /** It loses one node or two, and may be evicted meanwhile. */
+    void cutSeats() {
+        anyMember(client -> {
+            long nanos = mostly(leaseNanos(client), 12 * World.SECOND);
+            cutBothFor(anyNode(), client, nanos);
+            if (chance(0.5)) {
+                cutBothFor(anyNode(), client, nanos);
+            }
+            if (chance(0.5)) {
+                world.after(between(0, nanos), () -> evict(client));
+            }
+        });
+    }
+
+    /** A member with one seat is suspected, and gets three while its removal is on the way. */
+    void seatTheSuspected() {
+        List<GroupPolicy> policies = simulation.plan.policies();
+        long leaseNanos = policies.getLast().leaseMillis() * World.MILLI;
+        long endNanos = Plan.FAULTS_MILLIS * World.MILLI - 3 * leaseNanos;
+        if (world.now() > endNanos) {
+            return;
+        }
+        anyMember(client -> {
+            admin(new Command.PutPolicy(client.group, policies.getLast()));
+            long silentNanos = between(leaseNanos, leaseNanos * 3 / 2);
+            world.after(leaseNanos, () -> simulation.nodes().forEach(node -> cutFor(node, client, silentNanos)));
+            world.after(leaseNanos + silentNanos - between(0, 3 * World.SECOND), () -> {
+                simulation.raft.commitNanos = World.SECOND;
+                admin(new Command.PutPolicy(client.group, policies.getFirst()));
+                world.after(3 * World.SECOND, () -> simulation.raft.commitNanos = World.MILLI);
+            });
+        });
+    }
+
+    private long leaseNanos(Client client) {
+        return simulation.nodes().getFirst().state.policy(client.group).leaseMillis() * World.MILLI;
+    }
+
     /** Whichever node monitors it does not reach it any more, again and again. */
     void chase() {
         long untilNanos = world.now() + mostly(4 * World.SECOND, 25 * World.SECOND);
@@ -134,17 +185,20 @@ final class MemberFaults extends Faults {
 
     void policy() {
         GroupKey group = chance(0.8) ? PAYMENTS : ORDERS;
-        admin(new Command.PutPolicy(group, Plan.POLICIES.get(oneOf(Plan.POLICIES.size()))));
+        admin(new Command.PutPolicy(
+                group,
+                simulation.plan.policies().get(oneOf(simulation.plan.policies().size()))));
     }
 
     /** A long lease is granted, its holder falls silent, and the policy becomes a short one. */
     void shrinkPolicy() {
-        admin(new Command.PutPolicy(PAYMENTS, Plan.POLICIES.getLast()));
+        admin(new Command.PutPolicy(PAYMENTS, simulation.plan.policies().getLast()));
         world.after(6 * World.SECOND, () -> {
             silence();
             world.after(
                     between(0, 4 * World.SECOND),
-                    () -> admin(new Command.PutPolicy(PAYMENTS, Plan.POLICIES.getFirst())));
+                    () -> admin(new Command.PutPolicy(
+                            PAYMENTS, simulation.plan.policies().getFirst())));
         });
     }
 

@@ -8,6 +8,7 @@ import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.Collection;
 import java.util.HashSet;
@@ -81,6 +82,21 @@ final class MutantMonitors {
                 if (said.add(watch)) {
                     actions.suspect(watch, reason);
                 }
+            }
+
+            @Override
+            public MemberMonitor begin(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+                return actions.begin(member, lease, nowNanos, firstNanos);
+            }
+
+            @Override
+            public void ended(MemberMonitor watch) {
+                actions.ended(watch);
+            }
+
+            @Override
+            public void report(MemberMonitor watch, PeerMessage.SeatState state) {
+                actions.report(watch, state);
             }
 
             @Override

@@ -13,12 +13,15 @@ import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeReturns;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.SimulatedState;
+import io.groupmembership.protocol.Machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -65,13 +68,17 @@ final class Node extends Actor implements EventSink {
         return nodeId;
     }
 
+    static Machine machine(int place) {
+        return new Machine(1 + place);
+    }
+
     long clockNow() {
         return clock.at(world.now());
     }
 
     void start() {
         alive = true;
-        bootId = world.random.nextLong();
+        bootId = machine(place).bootId(world.random.nextLong());
         beats = 0;
         startedNanos = clockNow();
         oldAgents = simulation.parts.oldAgents();
@@ -229,20 +236,23 @@ final class Node extends Actor implements EventSink {
         state.node(nodeId)
                 .ifPresent(me -> state.forEachMonitoredBy(
                         me.slot(),
-                        (group, member) -> members.add(new MonitoredMember(
-                                group.group(), member, state.policy(group.group()), group.view()))));
+                        (group, member) -> members.add(MonitoredMember.by(
+                                me.slot(), group.group(), member, state.policy(group.group()), group.view()))));
         return members;
     }
 
     /** The monitor watches just those that the state gives to this node, each under the epoch that the state says. */
     void watchesWhatItShould() {
-        List<MonitoredMember> members = members();
+        List<MonitoredMember> members = members().stream()
+                .flatMap(member -> member.member().seatNumbers().stream().map(member::at))
+                .filter(Objects::nonNull)
+                .toList();
         if (heartbeats.monitor.watches().size() != members.size()) {
             throw new Violation("completeness: " + nodeId + " watches "
                     + heartbeats.monitor.watches().size() + " members, and is to watch " + members.size());
         }
         for (MonitoredMember member : members) {
-            MemberMonitor watch = heartbeats.monitor.find(member.incarnation());
+            MemberMonitor watch = heartbeats.monitor.find(member.incarnation(), member.seat());
             if (watch == null || watch.epoch() != member.assignmentEpoch()) {
                 throw new Violation(
                         "completeness: " + nodeId + " does not watch " + NodeHeartbeats.describe(member.member()));
@@ -251,10 +261,8 @@ final class Node extends Actor implements EventSink {
     }
 
     private void others() {
-        heartbeats.monitor.setOthers(state.nodes().stream()
-                .filter(NodeRecord::live)
-                .map(NodeRecord::nodeId)
-                .toList());
+        heartbeats.monitor.setNodes(
+                state.nodes().stream().filter(NodeRecord::live).toList());
     }
 
     // ---- what applying changes
@@ -276,16 +284,13 @@ final class Node extends Actor implements EventSink {
         if (member.assignmentEpoch() > 1) {
             simulation.takeoverNanos = world.now();
         }
-        if (isMine(member)) {
-            world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member));
-            heartbeats.assigned(new MonitoredMember(group, member, state.policy(group), 0));
+        int slot = state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
+        if (member.seatsAt(slot) > 0) {
+            world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
+            heartbeats.assigned(MonitoredMember.by(slot, group, member, state.policy(group), 0));
         } else {
             heartbeats.monitor.gone(member.incarnation());
         }
-    }
-
-    private boolean isMine(Member member) {
-        return state.node(nodeId).map(me -> me.slot() == member.monitorSlot()).orElse(false);
     }
 
     @Override
@@ -295,6 +300,10 @@ final class Node extends Actor implements EventSink {
 
     @Override
     public void revoked(GroupKey group, Member member) {
+        simulation.checks.revoked(
+                this,
+                member,
+                simulation.log.entry(appliedTo).batch().requests().getFirst().command());
         heartbeats.monitor.revoked(member, clockNow());
     }
 
@@ -362,6 +371,12 @@ final class Node extends Actor implements EventSink {
     void suspected(Command.Target target) {
         if (leading != null) {
             leading.suspected(target);
+        }
+    }
+
+    void voted(PeerMessage.SeatReport report) {
+        if (leading != null) {
+            leading.voted(report);
         }
     }
 

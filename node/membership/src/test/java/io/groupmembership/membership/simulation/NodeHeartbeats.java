@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.MemberMonitor;
@@ -8,20 +9,39 @@ import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.PeerProbe;
+import io.groupmembership.membership.peers.PeerMessage.SeatReport;
+import io.groupmembership.membership.peers.PeerMessage.SeatState;
+import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 
 /** What stands for the sockets and timers of a node around the monitor of production, in one life of the process. */
 final class NodeHeartbeats implements MonitorActions {
     private final Simulation simulation;
     private final World world;
     private final Node node;
-    private final Map<Long, Long> timers = new HashMap<>();
-    private final Map<Long, Long> ackedNanos = new HashMap<>();
     final NodeMonitor monitor;
+
+    /** How late every timer runs, as on a starved thread. */
+    long lateNanos;
+
+    private final class Watch extends MemberMonitor {
+        private final Client client;
+        private final Client.Address address;
+        private final Set<SeatState> reported = EnumSet.noneOf(SeatState.class);
+        private long timer;
+        private long ackSentNanos;
+        private boolean hasEnded;
+
+        Watch(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+            super(member, lease, nowNanos, firstNanos);
+            client = simulation.clientOf(member.member());
+            address = new Client.Address(node, member.incarnation(), member.seat(), member.assignmentEpoch());
+        }
+    }
 
     NodeHeartbeats(Simulation simulation, Node node) {
         this.simulation = simulation;
@@ -48,16 +68,27 @@ final class NodeHeartbeats implements MonitorActions {
     // ---- timers
 
     @Override
-    public void sooner(MemberMonitor watch) {
-        long token = world.events();
-        timers.put(watch.incarnation(), token);
-        world.timer(node, node.clock.trueTimeOf(watch.dueNanos()), () -> turn(watch, token));
+    public MemberMonitor begin(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+        return new Watch(member, lease, nowNanos, firstNanos);
     }
 
-    private void turn(MemberMonitor watch, long token) {
-        if (Objects.equals(timers.get(watch.incarnation()), token) && watch.equals(monitor.find(watch.incarnation()))) {
+    @Override
+    public void ended(MemberMonitor watch) {
+        ((Watch) watch).hasEnded = true;
+    }
+
+    @Override
+    public void sooner(MemberMonitor watch) {
+        Watch timed = (Watch) watch;
+        long token = world.events();
+        timed.timer = token;
+        world.timer(node, node.clock.trueTimeOf(watch.dueNanos()) + lateNanos, () -> turn(timed, token));
+    }
+
+    private void turn(Watch watch, long token) {
+        if (watch.timer == token && !watch.hasEnded) {
             monitor.turn(watch, node.clockNow(), node.hasUnread());
-            if (Objects.equals(timers.get(watch.incarnation()), token)) {
+            if (watch.timer == token) {
                 sooner(watch);
             }
         }
@@ -67,21 +98,17 @@ final class NodeHeartbeats implements MonitorActions {
 
     @Override
     public void ping(MemberMonitor watch, long sequence) {
-        int epoch = watch.epoch();
+        Watch pinged = (Watch) watch;
         long repeatNanos = watch.partNanos();
         long view = node.state.viewNumber(watch.member().group());
-        simulation.toMember(
-                node,
-                watch.member().member(),
-                member -> member.pinged(node, watch.incarnation(), epoch, sequence, repeatNanos, view));
+        simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, view));
     }
 
-    void acked(long incarnation, int epoch, long ackSequence, long ackSentNanos) {
-        MemberMonitor watch = monitor.find(incarnation);
-        if (watch != null) {
-            long leaseNanos = monitor.acked(watch, epoch, ackSequence, node.clockNow());
+    void acked(Client.Address to, long ackSequence, long ackSentNanos) {
+        if (monitor.find(to.incarnation(), to.seat()) instanceof Watch watch) {
+            long leaseNanos = monitor.acked(watch, to.epoch(), ackSequence, node.clockNow());
             if (leaseNanos != NodeMonitor.STRAY) {
-                ackedNanos.put(incarnation, ackSentNanos);
+                watch.ackSentNanos = ackSentNanos;
             }
             if (leaseNanos > 0) {
                 confirm(watch, ackSentNanos, leaseNanos);
@@ -91,20 +118,18 @@ final class NodeHeartbeats implements MonitorActions {
 
     /** Says of the newest ack that it is confirmed with this lease, whatever was said before. */
     void confirmAgain(MemberMonitor watch, long leaseNanos) {
-        Long ackSentNanos = ackedNanos.get(watch.incarnation());
-        if (ackSentNanos != null) {
-            confirm(watch, ackSentNanos, leaseNanos);
+        if (watch instanceof Watch acked && acked.ackSentNanos != 0) {
+            confirm(acked, acked.ackSentNanos, leaseNanos);
         }
     }
 
-    private void confirm(MemberMonitor watch, long ackSentNanos, long leaseNanos) {
-        int epoch = watch.epoch();
+    private void confirm(Watch watch, long ackSentNanos, long leaseNanos) {
         long sequence = watch.nextSequence();
         long view = node.state.viewNumber(watch.member().group());
         simulation.toMember(
                 node,
-                watch.member().member(),
-                member -> member.confirmed(watch.incarnation(), epoch, sequence, ackSentNanos, leaseNanos, view));
+                watch.client,
+                member -> member.confirmed(watch.address, sequence, ackSentNanos, leaseNanos, view));
     }
 
     // ---- what is said of members
@@ -114,14 +139,25 @@ final class NodeHeartbeats implements MonitorActions {
         simulation.whenSuspected.forEach(listener -> listener.accept(node));
         Member member = watch.member().member();
         world.tell(() -> node.name() + " suspects " + describe(member) + " " + reason);
-        Command.Target target = new Command.Target(
-                watch.member().group(),
-                member.memberId(),
-                member.incarnation(),
-                member.assignmentEpoch(),
-                reason,
-                monitor.evidence(watch, node.clockNow(), Map.of()));
+        Command.Target target = NodeMonitor.target(watch, monitor.evidence(watch, node.clockNow(), Map.of()));
         simulation.toLeader(node, leader -> leader.suspected(target));
+    }
+
+    @Override
+    public void report(MemberMonitor watch, SeatState state) {
+        if (((Watch) watch).reported.add(state)) {
+            world.tell(() -> node.name() + " reports seat " + watch.seat() + " of "
+                    + describe(watch.member().member()) + " " + state);
+        } else if (!simulation.parts.repeatsSeatReports()) {
+            return;
+        }
+        if (state != SeatState.MISSING) {
+            simulation.whenSuspected.forEach(listener -> listener.accept(node));
+        }
+        Evidence evidence =
+                state == SeatState.MISSING ? Evidence.NONE : monitor.evidence(watch, node.clockNow(), Map.of());
+        SeatReport report = new SeatReport(watch.seat(), state, NodeMonitor.target(watch, evidence));
+        simulation.toLeader(node, leader -> leader.voted(report));
     }
 
     @Override
@@ -158,7 +194,7 @@ final class NodeHeartbeats implements MonitorActions {
             case PING -> {
                 simulation.toMember(
                         node,
-                        member,
+                        simulation.clientOf(member),
                         it -> it.probed(node, member.incarnation(), () -> {
                             if (probe.answered()) {
                                 tell(asker, member, true);

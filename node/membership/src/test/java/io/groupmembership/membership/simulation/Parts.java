@@ -6,6 +6,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.NodeReturns;
+import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.lease.Candidacy;
@@ -13,6 +14,7 @@ import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.util.SplittableRandom;
@@ -25,6 +27,27 @@ class Parts implements SimulatedState.Mutation {
 
     MemberHeartbeat memberHeartbeat(LongSupplier clock) {
         return new MemberHeartbeat(Drift.BOUND);
+    }
+
+    SeatHeartbeats seatHeartbeats(LongSupplier clock) {
+        return new SeatHeartbeats(() -> memberHeartbeat(clock));
+    }
+
+    /** Under which seat an agent counts a datagram. */
+    int countedSeat(int seat, Node sender) {
+        return seat;
+    }
+
+    boolean oldAgentsAnnounceSeats() {
+        return false;
+    }
+
+    SeatVotes seatVotes(long nowNanos) {
+        return new SeatVotes(nowNanos);
+    }
+
+    boolean repeatsSeatReports() {
+        return true;
     }
 
     /** @param clock of the node */

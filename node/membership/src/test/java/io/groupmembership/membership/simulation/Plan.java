@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.GroupPolicy.Seats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -41,6 +42,14 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             new GroupPolicy(600, 4, 1_000),
             new GroupPolicy(3_000, 2, 1_000),
             new GroupPolicy(1_000, 6, 1_000));
+
+    /** Like {@link #POLICIES}, for current agents. */
+    static final List<GroupPolicy> SEAT_POLICIES = List.of(
+            new GroupPolicy(500, 3, 1_000, Seats.THREE),
+            new GroupPolicy(100, 4, 1_000, Seats.THREE),
+            new GroupPolicy(250, 4, 1_000, Seats.THREE),
+            new GroupPolicy(1_000, 3, 1_000, Seats.THREE_IF_ROOM),
+            new GroupPolicy(2_000, 3, 1_000));
 
     private static final long ANOTHER_STREAM = 0x5DEECE66DL;
 
@@ -84,6 +93,46 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
         }
         return usual.with(faults);
+    }
+
+    /** Like {@link #ofLead}, with three seats, nodes with the default timing, and long elections. */
+    static Plan ofSeats(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + ANOTHER_STREAM);
+        Plan usual = of(seed);
+        List<Fault> faults = new ArrayList<>(
+                List.of(new Fault(Fault.Kind.CURRENT_AGENTS, 0, 0), new Fault(Fault.Kind.APPLICATIONS, 0, 0)));
+        for (int i = random.nextInt(2, 5); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.NEW_MEMBER, random.nextLong(500, 6_000), random.nextLong()));
+        }
+        for (int i = random.nextInt(2, 16); i > 0; i--) {
+            List<Fault.Kind> kinds = random.nextInt(4) == 0 ? Fault.OF_LEADERS : Fault.OF_SEATS;
+            Fault.Kind kind = kinds.get(random.nextInt(kinds.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        if (random.nextInt(20) == 0) {
+            Fault.Kind disaster = random.nextBoolean() ? Fault.Kind.FORCED_RECOVERY : Fault.Kind.RESTORE;
+            faults.add(new Fault(disaster, random.nextLong(10_000, 30_000), random.nextLong()));
+        }
+        usual.faults.stream()
+                .filter(fault -> fault.kind() != Fault.Kind.NEW_MEMBER && random.nextBoolean())
+                .forEach(faults::add);
+        int percent = random.nextInt(100);
+        return new Plan(
+                seed,
+                random.nextInt(20) == 0 ? 2 : usual.nodes,
+                usual.clocksDrift,
+                SEAT_POLICIES.get(percent < 50 ? 0 : percent < 65 ? 1 : percent < 80 ? 2 : 3),
+                random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending,
+                List.copyOf(faults));
+    }
+
+    /** Whether most agents count seats, and name their machines. */
+    boolean hasCurrentAgents() {
+        return !faults.isEmpty() && faults.getFirst().kind() == Fault.Kind.CURRENT_AGENTS;
+    }
+
+    List<GroupPolicy> policies() {
+        return hasCurrentAgents() ? SEAT_POLICIES : POLICIES;
     }
 
     /** A forced recovery by a node of the previous release, which keeps members and their tokens. */
@@ -193,7 +242,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                         %dL,
                         %d,
                         %s,
-                        new GroupPolicy(%d, %d, %d),
+                        new GroupPolicy(%d, %d, %d, GroupPolicy.Seats.%s),
                         Plan.Ending.%s,
                         List.of(
                 %s))""".formatted(
@@ -203,6 +252,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                         policy.intervalMillis(),
                         policy.misses(),
                         policy.maxMembers(),
+                        policy.seats(),
                         ending,
                         list.isEmpty() ? "" : "                " + list);
     }

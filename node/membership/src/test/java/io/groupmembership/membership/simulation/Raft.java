@@ -12,6 +12,9 @@ final class Raft {
 
     private static final long AGAIN_NANOS = 100 * World.MILLI;
 
+    /** As measured on real nodes. */
+    static final long LONGEST_ELECTION_NANOS = 2 * World.SECOND;
+
     private final Simulation simulation;
     private final World world;
     private final Log log;
@@ -60,7 +63,8 @@ final class Raft {
         }
         if (log.leader < 0 && !electing) {
             electing = true;
-            world.after(world.between(200 * World.MILLI, World.SECOND), this::elect);
+            long longestNanos = simulation.plan.hasCurrentAgents() ? LONGEST_ELECTION_NANOS : World.SECOND;
+            world.after(world.between(200 * World.MILLI, longestNanos), this::elect);
         }
         for (Node node : simulation.nodes()) {
             boolean hearsOfLeader = log.leader >= 0 && world.reaches(log.leader, node.place);

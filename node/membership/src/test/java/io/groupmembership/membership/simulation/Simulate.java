@@ -19,7 +19,7 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
-    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands);
+    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats);
 
     private Simulate() {}
 
@@ -50,7 +50,9 @@ public final class Simulate {
                         case "membership" -> List.of(Plan::of);
                         case "lead" -> List.of(Plan::ofLead);
                         case "commands" -> List.of(Plan::ofCommands);
-                        default -> throw new IllegalArgumentException("--only must be membership, lead or commands");
+                        case "seats" -> List.of(Plan::ofSeats);
+                        default ->
+                            throw new IllegalArgumentException("--only must be membership, lead, commands or seats");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -90,7 +90,7 @@ final class Simulation {
             Optional<String> violation) {}
 
     Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story) {
-        this(plan, parts, story, ClusterTiming.FAST, MAX_CLIENTS);
+        this(plan, parts, story, plan.hasCurrentAgents() ? ClusterTiming.USUAL : ClusterTiming.FAST, MAX_CLIENTS);
     }
 
     Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story, ClusterTiming timing, int mostClients) {
@@ -148,7 +148,7 @@ final class Simulation {
     }
 
     /** Several live processes of one name take its place one after the other, each after the lease of the one before. */
-    private long successionNanos() {
+    long successionNanos() {
         long most = clients().stream()
                 .filter(client -> client.alive && client.wants)
                 .collect(Collectors.groupingBy(client -> List.of(client.group, client.memberId), Collectors.counting()))
@@ -199,7 +199,9 @@ final class Simulation {
     private void end(Plan.Ending ending, Node node) {
         switch (ending) {
             case ALL_IS_WELL -> {
-                if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {
+                if (plan.hasCurrentAgents()) {
+                    world.after(CALM_NANOS, () -> new SeatTrials(this, world.random.split()).runOne());
+                } else if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {
                     world.after(CALM_NANOS, () -> new LeadFaults(this, world.random.split()).timeHandover());
                 }
             }
@@ -379,8 +381,11 @@ final class Simulation {
         world.datagram(from.place, to.place, to, true, arrival);
     }
 
-    void toMember(Node from, Member member, Consumer<Client> arrival) {
-        Client client = clients.get(Client.placeOf(member) - NODE_PLACES);
+    Client clientOf(Member member) {
+        return clients.get(Client.placeOf(member) - NODE_PLACES);
+    }
+
+    void toMember(Node from, Client client, Consumer<Client> arrival) {
         world.datagram(from.place, client.place, client, false, () -> arrival.accept(client));
     }
 }

@@ -200,6 +200,21 @@ final class Formats {
         return state;
     }
 
+    static Entry entryWithSeats() {
+        GroupKey group = new GroupKey("default", "quick");
+        List<Command> commands = List.of(
+                new Command.PutPolicy(group, new GroupPolicy(100, 4, 9, GroupPolicy.Seats.THREE)),
+                TestCluster.joinCommand(group, TestCluster.current("a", 1), TestCluster.agent("old", 2)),
+                new Command.Condemn(List.of(new Command.Condemned(group, "a", 1L << 41))));
+        return new Entry("node-2", 1_700_000_004_000L, new Batch(-12, 1, 1, requests(commands, 700)));
+    }
+
+    static MembershipState stateWithSeats() {
+        MembershipState state = stateWithConditions();
+        var _ = state.apply(entryWithSeats(), state.appliedIndex() + 1, EventSink.NONE);
+        return state;
+    }
+
     static List<Result> resultsWithAmendments() {
         return List.of(new Result.Amended(7, 1L << 40, new LeadEligibility(true, false, 1L << 41)));
     }

@@ -169,6 +169,17 @@ class GoldenFormatTest {
     }
 
     @Test
+    void commandsAndSnapshotsWithSeatsHaveTheirBytes() throws IOException {
+        String entry = golden("entry-seats-v1.hex");
+        String snapshot = golden("snapshot-v7.hex");
+
+        assertThat(hex(TestCluster.bytes(Formats.entryWithSeats()))).isEqualTo(entry);
+        assertThat(hex(TestCluster.bytes(EntryCodec.decode(bytes(entry))))).isEqualTo(entry);
+        assertThat(hex(TestCluster.snapshot(Formats.stateWithSeats()))).isEqualTo(snapshot);
+        assertThat(Facts.of(TestCluster.restore(bytes(snapshot)))).isEqualTo(Facts.of(Formats.stateWithSeats()));
+    }
+
+    @Test
     void aSnapshotHasTheBytesOfVersionTwo() throws IOException {
         assertThat(hex(TestCluster.snapshot(Formats.stateWithLeases()))).isEqualTo(golden("snapshot-v2.hex"));
     }

@@ -2,6 +2,7 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
@@ -55,6 +56,23 @@ public final class SimulatedState {
         default boolean registeringRevives() {
             return false;
         }
+
+        default boolean condemnIgnoresIncarnation() {
+            return false;
+        }
+
+        default boolean condemnDropsSuccessor() {
+            return false;
+        }
+
+        default boolean deadNodeKeepsSeat() {
+            return false;
+        }
+
+        /** Changes the member whose seats have just moved. */
+        default Member afterMove(Member before, Member after) {
+            return after;
+        }
     }
 
     private static MembershipState.Rules rules(Mutation mutation) {
@@ -67,6 +85,18 @@ public final class SimulatedState {
                         } else {
                             super.booted(node, applying);
                         }
+                    }
+
+                    @Override
+                    Member afterBoot(int slot, Member seated) {
+                        return mutation.afterMove(seated, super.afterBoot(slot, seated));
+                    }
+
+                    @Override
+                    Member withLiveNodes(GroupKey group, Member seated) {
+                        return mutation.deadNodeKeepsSeat()
+                                ? seated
+                                : mutation.afterMove(seated, super.withLiveNodes(group, seated));
                     }
 
                     @Override
@@ -87,6 +117,7 @@ public final class SimulatedState {
 
     private static final class MutantMembers extends MemberRules {
         private final Mutation mutation;
+        private boolean isCondemning;
 
         MutantMembers(Tables tables, Mutation mutation) {
             super(tables);
@@ -104,6 +135,19 @@ public final class SimulatedState {
         }
 
         @Override
+        Result condemn(Command.Condemn condemn, Applying applying) {
+            isCondemning = true;
+            Result result = super.condemn(condemn, applying);
+            isCondemning = false;
+            return result;
+        }
+
+        @Override
+        boolean mayCondemn(Member member) {
+            return super.mayCondemn(member) || (mutation.condemnDropsSuccessor() && member.hasSeats());
+        }
+
+        @Override
         boolean isPresentToken(long token, LeadEligibility leading) {
             return mutation.givingUpIgnoresToken() || super.isPresentToken(token, leading);
         }
@@ -115,7 +159,9 @@ public final class SimulatedState {
 
         @Override
         boolean isMeant(Member member, OptionalLong incarnation) {
-            return mutation.leaveIgnoresIncarnation() || super.isMeant(member, incarnation);
+            return mutation.leaveIgnoresIncarnation()
+                    || (isCondemning && mutation.condemnIgnoresIncarnation())
+                    || super.isMeant(member, incarnation);
         }
 
         @Override

@@ -20,7 +20,9 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.format.EntryCodec;
+import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Machine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -156,6 +158,12 @@ public final class TestCluster implements EventSink {
 
     public static MemberSpec agent(String memberId, long instance) {
         return spec(memberId, "10.0.0.1:7000", Optional.of(new UUID(7, instance)));
+    }
+
+    /** An agent that counts seats. */
+    public static MemberSpec current(String memberId, long instance) {
+        return spec(
+                memberId, "10.0.0.1:7000", Optional.of(AgentInstance.of(Machine.UNKNOWN, new UUID(instance << 16, 0))));
     }
 
     static MemberSpec plain(String memberId, String address) {

@@ -2,15 +2,12 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.ResourceNames;
@@ -51,11 +48,11 @@ public class GroupResource {
     private final Reads reads;
     private final Writes writes;
     private final EncodedBodies bodies;
-    private final ClusterTiming timing;
+    private final Policies policies;
     private final RemovalsResource removals;
 
-    GroupResource(Reads reads, Writes writes, EncodedBodies bodies, ClusterTiming timing, RemovalsResource removals) {
-        this.timing = timing;
+    GroupResource(Reads reads, Writes writes, EncodedBodies bodies, Policies policies, RemovalsResource removals) {
+        this.policies = policies;
         this.removals = removals;
         this.reads = reads;
         this.writes = writes;
@@ -207,7 +204,7 @@ public class GroupResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        return reads.read(http, state -> state.policy(group)).thenApply(GroupResource::policy);
+        return reads.read(http, state -> Policies.describe(state, group));
     }
 
     @PUT
@@ -217,7 +214,8 @@ public class GroupResource {
             operationId = "putPolicy",
             summary = "Set the policy of a group",
             description = "Replaces the whole policy. Absent fields get their defaults. `intervalMillis` is 100 to"
-                    + " 60,000, `misses` 1 to 10, `maxMembers` 1 to 1,000,000.")
+                    + " 60,000, `misses` 1 to 10, `maxMembers` 1 to 1,000,000. If the lease is too short to"
+                    + " outlast the death of a monitor, three nodes monitor each member. That needs format level 6.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = Policy.class)))
     @APIResponse(
             responseCode = "200",
@@ -229,23 +227,6 @@ public class GroupResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        GroupPolicy policy = PolicyValidation.policy(CollectedBody.json(http, Policy.class), timing);
-        return writes.propose(
-                        http,
-                        List.of(namespace, groupName, "policy"),
-                        digest -> digest.add(policy.intervalMillis())
-                                .add(policy.misses())
-                                .add(policy.maxMembers()),
-                        new Command.PutPolicy(group, policy))
-                .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
-                    return policy(policy);
-                });
-    }
-
-    private static Policy policy(GroupPolicy policy) {
-        return new Policy(policy.intervalMillis(), policy.misses(), policy.maxMembers());
+        return policies.put(http, group);
     }
 }

@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.Limits;
@@ -10,12 +11,21 @@ import io.groupmembership.protocol.api.Policy;
 public final class PolicyValidation {
     private PolicyValidation() {}
 
+    /** Returns the policy with the seats that it needs in this cluster. */
     public static GroupPolicy policy(Policy request, ClusterTiming timing) {
         GroupPolicy policy = policy(request);
-        timing.refuses(policy).ifPresent(why -> {
-            throw Problems.invalidField("intervalMillis", "and misses do not fit this cluster: " + why);
+        Integer most = request.seats();
+        if (most != null && most != 1 && most != Member.THREE_SEATS.size()) {
+            throw Problems.invalidField("seats", "must be 1 or 3, not " + most);
+        }
+        boolean onlyOne = most != null && most == 1;
+        GroupPolicy.Seats seats = onlyOne ? GroupPolicy.Seats.ONE : timing.seatsFor(policy);
+        timing.refuses(policy).filter(_ -> seats == GroupPolicy.Seats.ONE).ifPresent(why -> {
+            throw Problems.invalidField(
+                    "intervalMillis",
+                    "and misses do not fit this cluster: " + why + (onlyOne ? ", or three seats" : ": 3 always fit"));
         });
-        return policy;
+        return policy.with(seats);
     }
 
     private static GroupPolicy policy(Policy request) {

@@ -150,7 +150,8 @@ class Joins {
             return (Result.Joins) result;
         }
         return replica.read(state -> {
-            GroupPolicy policy = state.policy(asked.group());
+            GroupPolicy policy = state.policy(asked.group())
+                    .forMember(asked.joiners().getFirst().spec());
             String monitor = state.member(
                             asked.group(), asked.joiners().getFirst().spec().memberId())
                     .filter(member -> member.incarnation() == amended.incarnation())

@@ -94,9 +94,16 @@ final class FieldDescriptions {
             Map.entry(
                     "Policy",
                     Map.of(
-                            "intervalMillis", "the time between two heartbeats, 100 to 60,000; 5,000 by default",
-                            "misses", "how many unanswered heartbeats in a row count as a crash, 1 to 10; 3 by default",
-                            "maxMembers", "how large the group may grow, 1 to 1,000,000; 100,000 by default")),
+                            "intervalMillis",
+                            "the time between two heartbeats, 100 to 60,000; 5,000 by default",
+                            "misses",
+                            "how many unanswered heartbeats in a row count as a crash, 1 to 10; 3 by default",
+                            "maxMembers",
+                            "how large the group may grow, 1 to 1,000,000; 100,000 by default",
+                            "seats",
+                            "how many nodes monitor each member. In a request, 1 forbids three; in an answer, 3 or absent",
+                            "warning",
+                            "in an answer: why members have one seat, although the policy needs three")),
             Map.entry(
                     "Removal",
                     Map.of(

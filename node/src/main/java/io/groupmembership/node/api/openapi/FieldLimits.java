@@ -50,6 +50,8 @@ public final class FieldLimits {
         range(in(policy, "intervalMillis"), GroupPolicy.MIN_INTERVAL_MILLIS, GroupPolicy.MAX_INTERVAL_MILLIS);
         range(in(policy, "misses"), 1, GroupPolicy.MAX_MISSES);
         range(in(policy, "maxMembers"), 1, Limits.MAX_MEMBERS);
+        in(policy, "seats").setEnumeration(List.of(1, 3));
+        in(policy, "warning").setReadOnly(true);
         api.getPaths()
                 .getPathItems()
                 .values()

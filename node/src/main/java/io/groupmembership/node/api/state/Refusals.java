@@ -46,6 +46,12 @@ public final class Refusals {
                                 + " that joined with keep: find the names among its removals (gm history), and remove each (gm leave)");
             case NOT_LEADER ->
                 Problems.conflict("not-leader", "this token does not lead the group: nothing was changed");
+            case TOO_MANY_HEARTBEATS ->
+                Problems.full(
+                        "too-many-heartbeats",
+                        "members with three seats may have " + number
+                                + " heartbeats a second in a cluster, and each has"
+                                + " three in an interval: choose a longer interval for this group or another one");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");

@@ -14,6 +14,7 @@ final class CommandSize {
                         .mapToInt(j -> 16 + j.spec().packedBytes())
                         .sum();
             case Command.Remove remove -> 400 * remove.targets().size();
+            case Command.Condemn condemn -> 400 * condemn.members().size();
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();
             case Command.IfLeader leader -> 160 + estimate(leader.write());

@@ -22,7 +22,10 @@ public record Group(Nodes nodes, String namespace, String name) {
     }
 
     /** Removes a silent member after 3 s: soon, but not because two cores were busy for a moment. */
-    public static final Map<String, Integer> QUICK = Map.of("intervalMillis", 500, "misses", 6);
+    public static final Map<String, Integer> QUICK = Map.of("intervalMillis", 500, "misses", 6, "seats", 1);
+
+    /** The same times with three seats, or with one if the nodes are of an older release. */
+    public static final Map<String, Integer> SEATED = Map.of("intervalMillis", 500, "misses", 6);
 
     /** Removes nobody while a test runs. */
     public static final Map<String, Integer> PATIENT = Map.of("intervalMillis", 60_000, "misses", 10);

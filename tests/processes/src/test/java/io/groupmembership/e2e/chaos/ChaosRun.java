@@ -2,6 +2,7 @@ package io.groupmembership.e2e.chaos;
 
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.leaders.Candidates;
 import java.io.IOException;
@@ -98,6 +99,9 @@ final class ChaosRun {
                 WatchedViews.of(rig.usual().stream().map(RigNode::api).toList());
         Path file = directory.resolve("history-" + seed + ".json");
         History history = new History(file);
+        await("the policy is set")
+                .atMost(Nodes.LIMIT)
+                .untilAsserted(() -> candidates.group().withPolicy(seed % 2 == 0 ? Group.QUICK : Group.SEATED));
         LeadCheck lead = LeadCheck.begin(candidates, seed);
         List<String> violations = new ArrayList<>();
         try (history) {

@@ -43,7 +43,7 @@ public final class Candidates implements Started.Part {
      * @param servers the nodes that the agents ask
      */
     public static Candidates of(Group group, String servers, Path directory) throws IOException, InterruptedException {
-        return Started.add(new Candidates(group.withPolicy(Group.QUICK), servers, directory));
+        return Started.add(new Candidates(group.withPolicy(Group.SEATED), servers, directory));
     }
 
     /**

@@ -72,8 +72,15 @@ class FleetFaultsIT {
     static void start() throws Exception {
         cluster = ProcessCluster.create(directory, "-Xmx512m").startAll();
         group = new Group(cluster, "fleet")
-                .withPolicy(
-                        Map.of("intervalMillis", (int) INTERVAL.toMillis(), "misses", MISSES, "maxMembers", MEMBERS));
+                .withPolicy(Map.of(
+                        "intervalMillis",
+                        (int) INTERVAL.toMillis(),
+                        "misses",
+                        MISSES,
+                        "maxMembers",
+                        MEMBERS,
+                        "seats",
+                        1));
         fleet = Fleet.join(group, MEMBERS);
     }
 

@@ -39,7 +39,7 @@ class MinorityIT {
     /** The processes of node i are of the group of users with this number + i, by which their packets are known. */
     private static final int GROUP_ID = 54_300;
 
-    private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 2_000, "misses", 3);
+    private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 2_000, "misses", 3, "seats", 1);
 
     @TempDir
     static Path directory;

@@ -121,7 +121,9 @@ class StopTimeIT {
         Member usual = writers.join("b", "plain");
         writers.awaitMembers();
 
-        assertThat(tight.agent().output()).contains("warning");
+        await("a warning")
+                .atMost(Nodes.LIMIT)
+                .until(() -> tight.agent().output().contains("warning"));
         assertThat(usual.agent().output()).doesNotContain("warning");
     }
 

@@ -86,7 +86,7 @@ class UpgradeSoak {
         Path state = directory.resolve("first");
         ProcessCluster released = launch(ProcessCluster.ofBuild(FIRST, state)).startAll();
         ProcessCluster today = launch(ProcessCluster.open(state));
-        Group members = new Group(all, "members").withPolicy(Group.QUICK);
+        Group members = new Group(all, "members").withPolicy(Group.SEATED);
         List<AgentProcess> agents = List.of(
                 AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-1"),
                 AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-2"),
@@ -203,6 +203,20 @@ class UpgradeSoak {
 
         // then
         assertFormatLevel(4);
+        eachLeadsInTurn.run();
+
+        // when the stored policy is set again, the agents that joined at old nodes get three seats
+        mixed.group().withPolicy(Group.SEATED);
+
+        // then
+        assertFormatLevel(6);
+        assertThat(all.apis()
+                        .getFirst()
+                        .get(mixed.group().path() + "/policy")
+                        .json()
+                        .path("warning")
+                        .asText())
+                .startsWith("1 member has one seat");
         eachLeadsInTurn.run();
         joins.stop();
         System.out.println("from 378d585c to today's nodes, back, and again: " + joins);

@@ -1,0 +1,236 @@
+package io.groupmembership.membership.detection;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Target;
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.format.RemoveCommands;
+import io.groupmembership.membership.peers.PeerMessage.SeatReport;
+import io.groupmembership.membership.peers.PeerMessage.SeatState;
+import io.groupmembership.membership.state.MembershipState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the reports of seats on the leader, and ends the memberships of members with three seats in two steps.
+ *
+ * <ol>
+ *   <li>If two seats are silent, the member is <em>condemned</em>: revoked in the log. Silence is only a hint, which
+ *       counts for one interval, in the seat's present epoch, and not after a pause of the leader.
+ *   <li>If two seats have expired, the member is removed. Those reports stay true under any leader: earlier holders of a
+ *       seat were waited for, and later ones apply the revocation before they get the seat.
+ * </ol>
+ *
+ * <p>Members that die together must leave in one view. So each step waits while another member of the group is about
+ * to need it too, but for two intervals at most. A leader that is new, or was paused, first listens for half an
+ * interval, in which all reports are repeated. A proposal is repeated after an interval. Not thread-safe.
+ */
+public class SeatVotes {
+    private static final int MAJORITY = 2;
+    private static final long PAUSE_NANOS = 250_000_000;
+
+    /** The time to read the hints that have piled up during a pause. */
+    private static final long CATCH_UP_NANOS = 100_000_000;
+
+    private enum Step {
+        CONDEMN,
+        REMOVE
+    }
+
+    private record Vote(SeatReport report, long atNanos) {}
+
+    /** The votes about one member, by seat. */
+    private static final class Ballot {
+        private final Target named;
+        private final Map<Integer, Vote> votes = new TreeMap<>();
+        private final Map<Integer, Evidence> evidence = new TreeMap<>();
+
+        /** The step that has its majority, and since when. */
+        private @Nullable Step won;
+
+        private long wonNanos;
+        private @Nullable Step proposed;
+        private long proposedNanos;
+
+        Ballot(Target named) {
+            this.named = named;
+        }
+
+        long count(SeatState state) {
+            return votes.values().stream()
+                    .filter(vote -> vote.report().state() == state)
+                    .count();
+        }
+    }
+
+    private record Due(Ballot ballot, Member member) {}
+
+    /** The members of one group that need the same step. */
+    private static final class Cut {
+        private final List<Due> due = new ArrayList<>();
+        private boolean mayGrow;
+        private boolean isOverdue;
+    }
+
+    private record CutKey(GroupKey group, Step step) {}
+
+    private final Map<Long, Ballot> ballots = new LinkedHashMap<>();
+    private long turnNanos;
+    private long deafUntilNanos;
+
+    public SeatVotes(long nowNanos) {
+        turnNanos = nowNanos;
+        deafUntilNanos = nowNanos;
+    }
+
+    public void heard(SeatReport report, long nowNanos) {
+        turned(nowNanos);
+        boolean isHint = report.state() != SeatState.EXPIRED;
+        if (isHint && nowNanos - deafUntilNanos < 0) {
+            return;
+        }
+        Ballot ballot = ballots.computeIfAbsent(report.target().incarnation(), _ -> new Ballot(report.target()));
+        Vote before = ballot.votes.get(report.seat());
+        if (before == null || before.report().state() != SeatState.EXPIRED) {
+            ballot.votes.put(report.seat(), new Vote(report, nowNanos));
+        }
+        // a condemned member may answer again, but the record must say why it was condemned
+        if (report.state() == SeatState.SILENT) {
+            ballot.evidence.put(report.seat(), report.target().evidence());
+        } else if (!isHint) {
+            ballot.evidence.putIfAbsent(report.seat(), report.target().evidence());
+        }
+    }
+
+    /** Call this at least every 100 ms, or the leader counts as paused. */
+    public void turned(long nowNanos) {
+        if (nowNanos - turnNanos > PAUSE_NANOS) {
+            deafUntilNanos = nowNanos + CATCH_UP_NANOS;
+        }
+        turnNanos = nowNanos;
+    }
+
+    /** The commands to propose now, in the leader's own term. */
+    public List<Command> due(MembershipState state, long nowNanos) {
+        turned(nowNanos);
+        Map<CutKey, Cut> cuts = new LinkedHashMap<>();
+        for (Iterator<Ballot> all = ballots.values().iterator(); all.hasNext(); ) {
+            Ballot ballot = all.next();
+            Member member = state.member(ballot.named.group(), ballot.named.memberId())
+                    .filter(one -> one.incarnation() == ballot.named.incarnation() && one.hasSeats())
+                    .orElse(null);
+            long intervalNanos = state.policy(ballot.named.group()).intervalMillis() * 1_000_000;
+            if (member != null) {
+                ballot.votes.values().removeIf(vote -> isStale(vote, member, intervalNanos, nowNanos));
+            }
+            if (member == null || (ballot.votes.isEmpty() && member.revocation() == null)) {
+                all.remove();
+            } else {
+                count(new Due(ballot, member), cuts, intervalNanos, nowNanos);
+            }
+        }
+        List<Due> condemned = take(cuts, Step.CONDEMN, nowNanos);
+        List<Due> removed = take(cuts, Step.REMOVE, nowNanos);
+        List<Command> commands = new ArrayList<>(
+                RemoveCommands.of(removed.stream().map(SeatVotes::target).toList()));
+        condemned.stream()
+                .map(one -> one.ballot().named)
+                .map(named -> new Command.Condemned(named.group(), named.memberId(), named.incarnation()))
+                .gather(Gatherers.windowFixed(Command.Condemn.MAX_MEMBERS))
+                .forEach(members -> commands.add(new Command.Condemn(members)));
+        return commands;
+    }
+
+    private boolean isStale(Vote vote, Member member, long intervalNanos, long nowNanos) {
+        SeatReport report = vote.report();
+        return report.state() != SeatState.EXPIRED
+                && (isOld(nowNanos - vote.atNanos(), intervalNanos)
+                        || report.target().assignmentEpoch()
+                                != member.seat(report.seat()).epoch());
+    }
+
+    protected boolean isOld(long hintAgeNanos, long intervalNanos) {
+        return hintAgeNanos > intervalNanos;
+    }
+
+    protected int hintsNeeded() {
+        return MAJORITY;
+    }
+
+    private void count(Due one, Map<CutKey, Cut> cuts, long intervalNanos, long nowNanos) {
+        Ballot ballot = one.ballot();
+        boolean expired = ballot.count(SeatState.EXPIRED) >= MAJORITY;
+        Step step = expired || one.member().revocation() != null ? Step.REMOVE : Step.CONDEMN;
+        Cut cut = cuts.computeIfAbsent(new CutKey(ballot.named.group(), step), _ -> new Cut());
+        cut.mayGrow |= nowNanos - deafUntilNanos < intervalNanos / 2;
+        if (step == Step.REMOVE ? !expired : ballot.count(SeatState.SILENT) < hintsNeeded()) {
+            ballot.won = null;
+            cut.mayGrow |=
+                    step == Step.REMOVE ? reason(one.member()) == LeaveReason.CRASHED : ballot.votes.size() >= MAJORITY;
+            return;
+        }
+        if (ballot.won != step) {
+            ballot.won = step;
+            ballot.wonNanos = nowNanos;
+        }
+        if (ballot.proposed != step || nowNanos - ballot.proposedNanos >= intervalNanos) {
+            cut.due.add(one);
+            cut.isOverdue |= nowNanos - ballot.wonNanos >= 2 * intervalNanos;
+        }
+    }
+
+    private static List<Due> take(Map<CutKey, Cut> cuts, Step step, long nowNanos) {
+        List<Due> taken = new ArrayList<>();
+        cuts.forEach((key, cut) -> {
+            if (key.step() == step && (!cut.mayGrow || cut.isOverdue)) {
+                taken.addAll(cut.due);
+            }
+        });
+        for (Due one : taken) {
+            one.ballot().proposed = step;
+            one.ballot().proposedNanos = nowNanos;
+        }
+        return taken;
+    }
+
+    private static LeaveReason reason(Member member) {
+        return member.revocation() == null
+                ? LeaveReason.CRASHED
+                : member.revocation().reason();
+    }
+
+    /** Names the member's present epoch, because the reports hold in any. */
+    private static Target target(Due one) {
+        Ballot ballot = one.ballot();
+        Evidence latest = ballot.evidence.values().stream()
+                .min(Comparator.comparing(Evidence::lastAckMillisAgo, Long::compareUnsigned))
+                .orElseThrow();
+        List<Evidence.Probe> probes = ballot.evidence.values().stream()
+                .flatMap(evidence -> evidence.probes().stream())
+                .toList();
+        // the leader may not have applied the revocation yet
+        LeaveReason reason = ballot.votes.values().stream()
+                .filter(vote -> vote.report().state() == SeatState.EXPIRED)
+                .findFirst()
+                .orElseThrow()
+                .report()
+                .target()
+                .reason();
+        return new Target(
+                ballot.named.group(),
+                ballot.named.memberId(),
+                ballot.named.incarnation(),
+                one.member().assignmentEpoch(),
+                reason,
+                new Evidence(latest.lastAckMillisAgo(), probes, latest.monitorHealth()));
+    }
+}

@@ -1,0 +1,42 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Members with three seats are fenced before they are removed, are not harmed needlessly, and are replaced in time. */
+class SeatSimulationTest {
+    private static final int SEEDS = 300;
+
+    @Test
+    void nothingBreaksInThreeHundredSeeds() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofSeats));
+
+        assertThat(tally.violations())
+                .as("./gm simulate --only seats --seed tells the story of one")
+                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
+                .isEmpty();
+        assertThat(tally.handovers()).isGreaterThan(2L * SEEDS);
+    }
+
+    static List<SeatMutation> mutations() {
+        return SeatMutation.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    @Tag("slow")
+    void aBrokenRuleViolatesItsProperty(SeatMutation mutation) {
+        assertThat(Plan.seeds(mutation.from(), SEEDS)
+                        .mapToObj(seed -> Simulation.run(Plan.ofSeats(seed), mutation.parts()))
+                        .anyMatch(outcome -> outcome.violation()
+                                .filter(violation -> violation.startsWith(mutation.property()))
+                                .isPresent()))
+                .isTrue();
+    }
+}

@@ -1,0 +1,136 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real agents with short leases, on nodes that each name a machine of their own. */
+@Tag("long")
+@ExtendWith(Started.class)
+class SeatsIT {
+    /** It leaves 2.4 s for a takeover that needs over 4 s here, and is long enough for two busy cores. */
+    private static final Map<String, Integer> TOO_SHORT_FOR_ONE = Map.of("intervalMillis", 600, "misses", 6);
+
+    @TempDir
+    static Path directory;
+
+    private static ProcessCluster cluster;
+
+    private final List<AgentProcess> agents = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = ProcessCluster.create(directory, "-Dgm.node-timeout=4s", "-Dgm.machine=${gm.node-id}")
+                .startAll();
+    }
+
+    @AfterEach
+    void endAgents() {
+        agents.forEach(AgentProcess::end);
+    }
+
+    private AgentProcess join(Group group, String id, String machine) throws IOException {
+        AgentProcess agent =
+                AgentProcess.join(directory, Map.of("GM_MACHINE", machine), cluster.urls(), group.name(), id);
+        agents.add(agent);
+        agent.incarnation();
+        return agent;
+    }
+
+    private static void awaitOutput(AgentProcess agent, String line) {
+        await(line).atMost(Nodes.LIMIT).until(() -> agent.output().contains(line));
+    }
+
+    @Test
+    void aFrozenLeaderIsRemovedByTwoSeatsAndIsFencedWhenItGoesOn() throws Exception {
+        Group group = new Group(cluster, "frozen").withPolicy(Map.of("intervalMillis", 250, "misses", 6));
+        AgentProcess leader = join(group, "a", "x");
+        AgentProcess next = join(group, "b", "y");
+        long incarnation = leader.incarnation();
+
+        leader.signal(Signal.STOP);
+        awaitOutput(next, "\nleading ");
+        leader.signal(Signal.CONT);
+
+        JsonNode removal = group.awaitRemoval("a");
+        assertThat(removal.path("reason").asText()).isEqualTo("crashed");
+        assertThat(removal.path("probes")
+                        .valueStream()
+                        .filter(probe -> probe.path("result").asText().startsWith("no answer to 4 pings"))
+                        .map(probe -> probe.path("by").asText())
+                        .distinct())
+                .hasSizeGreaterThanOrEqualTo(2);
+        leader.incarnationAfter(incarnation);
+        assertThat(leader.states()).containsSubsequence("member", "fenced", "removed", "member");
+    }
+
+    @Test
+    void neitherANewPolicyNorTheDeathOfAnyNodeFencesAMember() throws Exception {
+        Group group = new Group(cluster, "steady").withPolicy(Group.PATIENT);
+        AgentProcess before = join(group, "a", "x");
+        group.withPolicy(TOO_SHORT_FOR_ONE);
+        AgentProcess after = join(group, "b", "y");
+        long view = group.view().path("view").asLong();
+
+        for (String victim : List.of(cluster.leader(), cluster.followers().getFirst())) {
+            cluster.kill(victim);
+            awaitSeats(victim, 0);
+            cluster.restart(victim);
+            awaitSeats(victim, 2);
+        }
+        group.withPolicy(Group.PATIENT);
+        await().during(Duration.ofSeconds(4))
+                .atMost(Nodes.LIMIT)
+                .until(() -> group.view().path("view").asLong() == view);
+
+        assertThat(before.states()).doesNotContain("fenced");
+        assertThat(after.states()).doesNotContain("fenced");
+    }
+
+    private static void awaitSeats(String nodeId, int members) {
+        await(nodeId + " monitors " + members)
+                .atMost(Nodes.LIMIT)
+                .ignoreExceptions()
+                .until(() -> cluster.apis()
+                                .getFirst()
+                                .get("/v1/nodes/" + nodeId + "/members")
+                                .json()
+                                .required("members")
+                                .valueStream()
+                                .filter(member -> member.path("group").asText().equals("steady"))
+                                .count()
+                        == members);
+    }
+
+    @Test
+    void aMemberLeavesTheMonitorOnItsOwnMachine() throws Exception {
+        Group group = new Group(cluster, "apart").withPolicy(Group.PATIENT);
+        AgentProcess first = join(group, "a", "x");
+        String monitor = group.view().at("/members/0/monitor").asText();
+        first.terminate();
+        first.exitStatus();
+
+        // the same name gets the same monitor
+        awaitOutput(join(group, "a", monitor), "monitor " + monitor);
+
+        group.awaitView(
+                "another monitor",
+                view -> !view.at("/members/0/monitor").asText().equals(monitor));
+    }
+}
