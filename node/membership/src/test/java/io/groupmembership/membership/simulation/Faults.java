@@ -108,8 +108,7 @@ abstract class Faults {
 
     final void cutFor(Actor from, Actor to, long nanos) {
         world.tell(() -> from.name() + " does not reach " + to.name() + " for " + nanos / World.MILLI + " ms");
-        world.cut(from.place, to.place, true);
-        world.after(nanos, () -> world.cut(from.place, to.place, false));
+        world.cutFor(from.place, to.place, nanos);
     }
 
     final void cutBothFor(Actor one, Actor other, long nanos) {

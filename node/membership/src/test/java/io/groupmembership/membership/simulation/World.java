@@ -28,6 +28,7 @@ final class World {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final int places;
     private final BitSet cut = new BitSet();
+    private int healings;
     private long nowNanos;
     private long order;
     private long happened;
@@ -116,7 +117,19 @@ final class World {
         events.removeIf(event -> event.packet() && receivers.test(event.owner()));
     }
 
+    /** A cut that {@link #healAll} has ended does not end again, because that could end a later one. */
+    void cutFor(int from, int to, long nanos) {
+        int before = healings;
+        cut(from, to, true);
+        after(nanos, () -> {
+            if (healings == before) {
+                cut(from, to, false);
+            }
+        });
+    }
+
     void healAll() {
+        healings++;
         cut.clear();
         loss = 0;
         duplicates = 0;
