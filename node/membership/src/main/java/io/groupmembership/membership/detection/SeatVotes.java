@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Members that die together must leave in one view. So each step waits while another member of the group is about
  * to need it too, but for two intervals at most. A leader that is new, or was paused, first listens for half an
- * interval, in which all reports are repeated. A proposal is repeated after an interval. Not thread-safe.
+ * interval, in which all reports are repeated. A proposal is repeated until it is applied. Not thread-safe.
  */
 public class SeatVotes {
     private static final int MAJORITY = 2;
@@ -40,6 +40,9 @@ public class SeatVotes {
 
     /** The time to read the hints that have piled up during a pause. */
     private static final long CATCH_UP_NANOS = 100_000_000;
+
+    /** Short, so that a leader that is paused again and again has several tries in between. */
+    private static final long REPEAT_NANOS = 250_000_000;
 
     private enum Step {
         CONDEMN,
@@ -182,7 +185,7 @@ public class SeatVotes {
             ballot.won = step;
             ballot.wonNanos = nowNanos;
         }
-        if (ballot.proposed != step || nowNanos - ballot.proposedNanos >= intervalNanos) {
+        if (ballot.proposed != step || nowNanos - ballot.proposedNanos >= Math.min(intervalNanos, REPEAT_NANOS)) {
             cut.due.add(one);
             cut.isOverdue |= nowNanos - ballot.wonNanos >= 2 * intervalNanos;
         }

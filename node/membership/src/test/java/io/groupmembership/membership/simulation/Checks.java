@@ -35,6 +35,12 @@ final class Checks {
     private final Set<Long> removed = new HashSet<>();
     private final Map<Long, List<Client>> holders = new HashMap<>();
     private final Map<Long, LeaveReason> reasons = new HashMap<>();
+
+    private final Set<Long> believed = new HashSet<>();
+
+    /** Revoked under faults, or before their first lease. Takeovers can delay the removal until all is calm. */
+    private final Set<Long> rightlyRevoked = new HashSet<>();
+
     private int removals;
     private int falseRemovals;
 
@@ -102,6 +108,9 @@ final class Checks {
                     "validity: " + node.nodeId + " condemns " + member.memberId() + " for another's silence");
         }
         LeaveReason first = reasons.putIfAbsent(member.incarnation(), reason);
+        if (first == null && (!simulation.isCalm() || !believed.contains(member.incarnation()))) {
+            rightlyRevoked.add(member.incarnation());
+        }
         if (first != null && first != reason) {
             throw new Violation(
                     "validity: " + member.memberId() + " was revoked as " + first + ", and now as " + reason);
@@ -152,7 +161,7 @@ final class Checks {
                 }
                 if (reason == LeaveReason.CRASHED && client.runs() && client.wants) {
                     falseRemovals++;
-                    if (simulation.isCalm() && !excused.contains(client)) {
+                    if (simulation.isCalm() && !excused.contains(client) && !rightlyRevoked.contains(member.incarnation())) {
                         throw new Violation(
                                 "accuracy: " + client.name() + " lives, nothing is amiss, and it is removed");
                     }
@@ -163,6 +172,9 @@ final class Checks {
 
     /** Accuracy, afterwards: nothing that arrives late may make a member believe again. */
     void touched(Client client) {
+        if (client.believes()) {
+            believed.add(client.heartbeat.incarnation());
+        }
         if (removed.contains(client.heartbeat.incarnation()) && client.believes()) {
             throw new Violation("accuracy: " + client.name() + " incarnation " + client.heartbeat.incarnation()
                     + " has been removed, and believes again");

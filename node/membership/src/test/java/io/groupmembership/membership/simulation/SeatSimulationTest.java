@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -22,6 +23,13 @@ class SeatSimulationTest {
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
         assertThat(tally.handovers()).isGreaterThan(2L * SEEDS);
+    }
+
+    /** All nodes stall every two seconds, and a proposal that was repeated once a second always got lost. */
+    @ParameterizedTest
+    @ValueSource(longs = {31_063, 40_900})
+    void aLeaderThatKeepsStallingStillRemovesTheDead(long seed) {
+        assertThat(Simulation.run(Plan.ofSeats(seed), Parts.PRODUCTION).violation()).isEmpty();
     }
 
     static List<SeatMutation> mutations() {
