@@ -1,9 +1,5 @@
 package io.groupmembership.operator.evidence;
 
-import io.groupmembership.client.http.Answer;
-
-import io.groupmembership.client.http.Request;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Answer;

@@ -161,7 +161,9 @@ final class Checks {
                 }
                 if (reason == LeaveReason.CRASHED && client.runs() && client.wants) {
                     falseRemovals++;
-                    if (simulation.isCalm() && !excused.contains(client) && !rightlyRevoked.contains(member.incarnation())) {
+                    if (simulation.isCalm()
+                            && !excused.contains(client)
+                            && !rightlyRevoked.contains(member.incarnation())) {
                         throw new Violation(
                                 "accuracy: " + client.name() + " lives, nothing is amiss, and it is removed");
                     }

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -9,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with three seats are fenced before they are removed, are not harmed needlessly, and are replaced in time. */
 class SeatSimulationTest {
@@ -29,7 +29,8 @@ class SeatSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {31_063, 40_900})
     void aLeaderThatKeepsStallingStillRemovesTheDead(long seed) {
-        assertThat(Simulation.run(Plan.ofSeats(seed), Parts.PRODUCTION).violation()).isEmpty();
+        assertThat(Simulation.run(Plan.ofSeats(seed), Parts.PRODUCTION).violation())
+                .isEmpty();
     }
 
     static List<SeatMutation> mutations() {
