@@ -1,11 +1,11 @@
-# The rights of the webhook: it reads clusters and namespaces, and writes nothing.
+# The rights of the webhook: it reads clusters, groups and namespaces, and writes nothing.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: groupmembership-webhook
 rules:
   - apiGroups: [groupmembership.io]
-    resources: [groupmembershipclusters]
+    resources: [groupmembershipclusters, groups]
     verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

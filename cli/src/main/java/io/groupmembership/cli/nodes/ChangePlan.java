@@ -187,6 +187,10 @@ final class ChangePlan {
         if (seen.peers().size() == 1) {
             return new Refuse(ExitCode.CONFLICT, nodeId + " is the last node: gm down stops it");
         }
+        List<String> settling = seen.leader().mustSettleBefore(nodeId);
+        if (!settling.isEmpty()) {
+            return new Wait("the seats of " + String.join(", ", settling));
+        }
         return leadershipAway(in, seen.peers().size() - 1)
                 .or(() -> seen.here()
                         .flatMap(Observation.Here::listed)

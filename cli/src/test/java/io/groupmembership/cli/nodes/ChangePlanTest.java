@@ -33,6 +33,7 @@ class ChangePlanTest {
     private Optional<RaftState> candidate = Optional.empty();
     private Optional<Observation.Here> here = Optional.empty();
     private boolean begun;
+    private List<String> settling = List.of();
 
     private static String peerId(String peer) {
         return "node-" + peer.charAt(0) + "." + String.valueOf(peer.charAt(1)).repeat(8)
@@ -68,7 +69,9 @@ class ChangePlanTest {
                         : List.of(),
                 "local",
                 self,
-                null);
+                null,
+                null,
+                settling);
     }
 
     private ChangeStep next(Change change, String nodeId, String... peers) {
@@ -304,5 +307,15 @@ class ChangePlanTest {
         for (Change change : Change.values()) {
             assertThat(next(change, "node-2", "1a", "2a", "3a")).isInstanceOf(ChangeStep.Wait.class);
         }
+    }
+
+    @Test
+    void aRemovalWaitsForTheSeatsOfOtherNodesUnlessTheyAreDown() {
+        settling = List.of("node-2", "node-4");
+        assertThat(next(Change.REMOVE, "node-4", "1a", "2a", "3a", "4a"))
+                .isEqualTo(new ChangeStep.Wait("the seats of node-2"));
+
+        down.add("2a");
+        assertConfigures(next(Change.REMOVE, "node-4", "1a", "2a", "3a", "4a"), "1a", "2a", "3a");
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.detection;
 
+import io.groupmembership.membership.detection.SettlingNodes;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
@@ -102,6 +103,7 @@ public final class LeaderLoop implements AutoCloseable {
     private final ClusterTiming timing;
     private final LongSupplier clock;
     private final NodeReturns nodeReturns = new NodeReturns();
+    private final SettlingNodes settlingNodes = new SettlingNodes();
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("leader-duty").daemon().factory());
 
@@ -225,7 +227,10 @@ public final class LeaderLoop implements AutoCloseable {
             lead(standing);
             if (standing.ready()) {
                 register();
-                nodeReturns.see(raft.read(MembershipState::nodes), clock.getAsLong());
+                List<NodeRecord> nodes = raft.read(MembershipState::nodes);
+                nodeReturns.see(nodes, clock.getAsLong());
+                List<String> settling = settlingNodes.see(nodes, raft.configuredNodes(), clock.getAsLong());
+                raft.settling(raft.read(MembershipState::hasSeats) ? settling : List.of());
             }
             LeaderTerm now = leading;
             if (now != null) {

@@ -55,7 +55,8 @@ public final class DivisionStatus {
             RaftServer.Division division,
             boolean caughtUp,
             RaftState.@Nullable Contents contents,
-            RaftState.@Nullable Stall stall) {
+            RaftState.@Nullable Stall stall,
+            List<String> settlingNodes) {
         DivisionInfo info = division.getInfo();
         Optional<TermIndex> last = lastEntry(division);
         Optional<String> leader = Optional.ofNullable(info.getLeaderId()).map(PeerNames::nodeId);
@@ -80,7 +81,8 @@ public final class DivisionStatus {
                 identity.cluster().name(),
                 PeerNames.peer(PeerNames.peer(identity.self())),
                 contents,
-                stall);
+                stall,
+                settlingNodes.isEmpty() ? null : settlingNodes);
         return new RaftStatus(state, leader, standing(division, caughtUp).ready());
     }
 

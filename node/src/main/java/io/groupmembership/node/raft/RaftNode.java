@@ -110,6 +110,7 @@ public final class RaftNode implements Replica {
     private volatile Consumer<PeerMessage> hearer = message -> {};
     private volatile boolean stopping;
     private volatile boolean caughtUp;
+    private volatile List<String> settlingNodes = List.of();
 
     /**
      * Whether the state has reached this node's recovery epoch. Before that, it would assign incarnations of the
@@ -464,7 +465,12 @@ public final class RaftNode implements Replica {
         Optional<RaftState.Contents> contents = holder.readAtOnce(
                 state -> new RaftState.Contents(state.groupCount(), state.memberCount(), state.keyCount()));
         return view.of(
-                now.division, caughtUp, contents.orElse(null), watchdog.stall().orElse(null));
+                now.division, caughtUp, contents.orElse(null), watchdog.stall().orElse(null), settlingNodes);
+    }
+
+    /** Sets the nodes that {@link #status} reports as settling. */
+    public void settling(List<String> nodeIds) {
+        settlingNodes = nodeIds;
     }
 
     /** The part of {@link #status} that is needed many times a second. */

@@ -60,6 +60,8 @@ import java.util.stream.Stream;
  * <p>C changes by one peer at a time, so that the majorities before and after share a node. The nodes enforce this too,
  * but older ones do not.
  *
+ * <p>If members have three seats, a node is removed or restarted only once the seats of the previous one have settled.
+ *
  * <p>The invariant: no step leaves C without a majority of active peers, or restarts a node that the majority needs.
  * The nodes check this again, and refuse unsafe changes from any caller.
  *
@@ -379,7 +381,15 @@ final class ClusterPlan {
                     "without " + seen.names().nodeId(highest) + " only " + able + " of " + rest.size()
                             + " nodes would be active: bring the others back first"));
         }
-        return Optional.of(configure("remove " + seen.names().nodeId(highest), rest));
+        String leaving = seen.names().nodeId(highest);
+        return settling(leaving).or(() -> Optional.of(configure("remove " + leaving, rest)));
+    }
+
+    private Optional<ClusterStep> settling(String leaving) {
+        List<String> others = leading().mustSettleBefore(leaving);
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Wait("SeatsMoving", "waiting for the seats of " + String.join(", ", others)));
     }
 
     private Optional<ClusterStep> lower() {
@@ -446,7 +456,7 @@ final class ClusterPlan {
                     .nodeId();
             return Optional.of(new MoveLeadership(leader, to));
         }
-        return Optional.of(new RestartPod(next.nodeId(), "its template is outdated"));
+        return settling(next.nodeId()).or(() -> Optional.of(new RestartPod(next.nodeId(), "its template is outdated")));
     }
 
     private Configure configure(String what, List<RaftState.Peer> peers) {

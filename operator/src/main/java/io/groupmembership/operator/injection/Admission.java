@@ -90,7 +90,7 @@ final class Admission {
         InjectionDecision decision;
         ArrayNode patch;
         try {
-            decision = InjectionDecision.of(pod, known.namespace(), known.clusters(), settings);
+            decision = InjectionDecision.of(pod, known, settings);
             patch = switch (decision) {
                 case Inject(InjectionPlan plan) -> PodMutator.patch(object, plan);
                 case Readmit(RestoredPod restored) -> PodMutator.patch(object, restored);

@@ -1,5 +1,7 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.crds.GroupSpec;
+import java.util.function.Function;
 import io.groupmembership.crds.GroupMembershipCluster;
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +10,11 @@ import java.util.Optional;
 public interface ClusterDirectory {
     /** What is known at the moment. */
     sealed interface Reading {
-        /** @param clusters of all namespaces */
-        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters) implements Reading {
+        /**
+         * @param clusters of all namespaces
+         * @param groups finds the spec of a group in the namespace; an empty spec if it has no object
+         */
+        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, GroupSpec> groups) implements Reading {
             public Known {
                 clusters = List.copyOf(clusters);
             }

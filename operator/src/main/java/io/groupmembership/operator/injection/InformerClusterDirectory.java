@@ -1,5 +1,9 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.operator.informer.SlimInformer;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.crds.Group;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -11,7 +15,7 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Lists and watches clusters and namespaces. Until both lists are complete it returns {@code Unknown}. Afterwards it
+ * Lists and watches clusters, namespaces and groups. Until the first two lists are complete it returns {@code Unknown}. Afterwards it
  * answers from memory, even while the API server is unreachable. It only asks the API server for unknown namespaces,
  * because pods are often created right after their namespace.
  */
@@ -22,6 +26,18 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
     private final List<SharedIndexInformer<GroupMembershipCluster>> clusters;
     private final SharedIndexInformer<Namespace> namespaces;
 
+    /** Not awaited, because only the sidecar's CPU depends on them. */
+    private final SlimInformer<Group, GroupInfo> groups;
+
+    private record GroupInfo(String namespace, String name, String resourceVersion, GroupSpec spec)
+            implements SlimInformer.Info {
+        static GroupInfo of(Group group) {
+            ObjectMeta metadata = group.getMetadata();
+            return new GroupInfo(
+                    metadata.getNamespace(), metadata.getName(), metadata.getResourceVersion(), group.getSpec());
+        }
+    }
+
     public InformerClusterDirectory(KubernetesClient client, WatchedNamespaces watched) {
         this.client = client;
         this.clusters = watched.select(client.resources(GroupMembershipCluster.class), all -> all).values().stream()
@@ -31,12 +47,15 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
         this.namespaces = client.namespaces()
                 .runnableInformer(0)
                 .exceptionHandler((started, failure) -> triesAgain("Namespaces", failure));
+        this.groups =
+                new SlimInformer<>(watched.select(client.resources(Group.class), all -> all), GroupInfo::of, Group::new);
     }
 
     /** Starts to list and watch, and returns at once. Retries failed lists. */
     public void start() {
         clusters.forEach(SharedIndexInformer::start);
         namespaces.start();
+        groups.start();
     }
 
     @Override
@@ -50,7 +69,8 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
                         PodNamespace.of(found),
                         clusters.stream()
                                 .flatMap(informer -> informer.getStore().list().stream())
-                                .toList()))
+                                .toList(),
+                        group -> groups.get(namespace, group).map(GroupInfo::spec).orElse(GroupSpec.EMPTY)))
                 .orElseGet(() -> new Reading.Unknown("can't read namespace " + namespace));
     }
 
@@ -66,6 +86,7 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
     public void close() {
         clusters.forEach(SharedIndexInformer::close);
         namespaces.close();
+        groups.close();
     }
 
     private Optional<Namespace> find(String name) {

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.crds.Heartbeat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.GroupMembershipCluster;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Decides about a pod that is being created, only from the pod, its namespace and the clusters.
+ * Decides about a pod that is being created, only from the pod, its namespace, its group and the clusters.
  *
  * <ol>
  *   <li>A pod without our label, a pod in {@code kube-system}, and the mirror of a static pod are never changed.
@@ -42,9 +43,9 @@ public sealed interface InjectionDecision {
 
     record Refuse(Refusal refusal) implements InjectionDecision {}
 
-    /** @param clusters of all namespaces */
-    static InjectionDecision of(
-            Pod pod, PodNamespace namespace, List<GroupMembershipCluster> clusters, InjectionSettings settings) {
+    static InjectionDecision of(Pod pod, ClusterDirectory.Reading.Known known, InjectionSettings settings) {
+        PodNamespace namespace = known.namespace();
+        List<GroupMembershipCluster> clusters = known.clusters();
         Optional<String> group = MemberPod.group(pod);
         if (group.isEmpty()) {
             return new NotOurs("it has no label " + MemberPod.GROUP_LABEL, false);
@@ -62,7 +63,7 @@ public sealed interface InjectionDecision {
             PodRules.check(pod, group.get());
             MemberOptions options = MemberOptions.read(pod);
             GroupMembershipCluster cluster = ClusterChoice.of(options.cluster(), namespace, clusters);
-            return new Inject(plan(pod, group.get(), namespace, options, cluster, settings));
+            return new Inject(plan(pod, group.get(), known, options, cluster, settings));
         } catch (RefusedException e) {
             return new Refuse(e.refusal());
         }
@@ -71,10 +72,12 @@ public sealed interface InjectionDecision {
     private static InjectionPlan plan(
             Pod pod,
             String group,
-            PodNamespace namespace,
+            ClusterDirectory.Reading.Known known,
             MemberOptions options,
             GroupMembershipCluster cluster,
             InjectionSettings settings) {
+        PodNamespace namespace = known.namespace();
+        Heartbeat heartbeat = known.groups().apply(group).heartbeatIn(cluster.getSpec());
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage() : template.image();
@@ -95,7 +98,7 @@ public sealed interface InjectionDecision {
                 image,
                 template.imagePullPolicyOrDefault(),
                 template.imagePullSecrets(),
-                SidecarResources.of(template.resourcesOrDefault(), pod),
+                SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !IstioProxy.isAddedTo(pod, namespace),
                 options.readiness().orElse(template.readinessOrDefault()),

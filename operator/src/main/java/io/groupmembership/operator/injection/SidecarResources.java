@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.crds.Heartbeat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If every container of the pod limits CPU or memory, so does the sidecar, because a quota on limits rejects
  *       containers without one. If the template has no limit, the sidecar's request becomes its limit, but at least
  *       100m of CPU and 96Mi of memory.
+ *   <li>With an interval below a second, it requests at least 50m of CPU, and such a limit is at least 500m: a limit
+ *       of 100m stops a busy process for 90 ms at a time. A CPU limit in the template turns this off.
  *   <li>A Guaranteed pod (every container has both limits, and equal requests) stays Guaranteed: the sidecar's requests
  *       then equal its limits.
  *   <li>If the pod itself limits a resource ({@code spec.resources}), the sidecar specifies nothing for it, because the
@@ -28,18 +31,27 @@ import org.jspecify.annotations.Nullable;
 final class SidecarResources {
     private static final Map<String, String> LEAST_LIMITS = Map.of("cpu", "100m", "memory", "96Mi");
 
+    private static final long SHORT_MILLIS = 1_000;
+    private static final String SHORT_CPU_REQUEST = "50m";
+    private static final String SHORT_CPU_LIMIT = "500m";
+
     private SidecarResources() {}
 
-    static ResourceRequirements of(ResourceRequirements template, Pod pod) {
+    static ResourceRequirements of(ResourceRequirements template, Pod pod, Heartbeat heartbeat) {
         Map<String, Quantity> requests = new TreeMap<>(orEmpty(template.getRequests()));
         Map<String, Quantity> limits = new TreeMap<>(orEmpty(template.getLimits()));
+        Map<String, String> leastLimits = new TreeMap<>(LEAST_LIMITS);
+        if (heartbeat.intervalMillisOrDefault() < SHORT_MILLIS && !limits.containsKey("cpu")) {
+            requests.put("cpu", larger(new Quantity(SHORT_CPU_REQUEST), Optional.ofNullable(requests.get("cpu"))));
+            leastLimits.put("cpu", SHORT_CPU_LIMIT);
+        }
         List<ResourceRequirements> containers = Stream.of(MemberPod.initContainers(pod), MemberPod.containers(pod))
                 .flatMap(List::stream)
                 .map(container -> Optional.ofNullable(container.getResources()).orElseGet(ResourceRequirements::new))
                 .toList();
         boolean guaranteed = containers.stream()
                 .allMatch(container -> LEAST_LIMITS.keySet().stream().allMatch(name -> isFixed(name, container)));
-        LEAST_LIMITS.forEach((resource, least) -> {
+        leastLimits.forEach((resource, least) -> {
             if (containers.stream()
                     .allMatch(container -> orEmpty(container.getLimits()).containsKey(resource))) {
                 Quantity limit = limits.computeIfAbsent(

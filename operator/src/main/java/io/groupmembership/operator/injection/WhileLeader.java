@@ -62,7 +62,7 @@ public record WhileLeader(
         }
     }
 
-    /** Only a warning, because the group may have a policy of its own, which the webhook does not see. */
+    /** Only a warning, because the group may get a policy of its own. */
     Optional<String> stopTimeWarning(Heartbeat ofCluster) {
         long intervalNanos =
                 Duration.ofMillis(ofCluster.intervalMillisOrDefault()).toNanos();

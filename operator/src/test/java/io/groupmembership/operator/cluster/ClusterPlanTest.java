@@ -650,6 +650,17 @@ class ClusterPlanTest {
         }
 
         @Test
+        void noneGoesWhileTheSeatsOfAnotherMove() {
+            Seen three = three(3).settling("demo-2").running("1b");
+            waits(three.outdated(0).next(), "SeatsMoving", "demo-2");
+            assertThat(three.running("0a").outdated(2).next()).isInstanceOf(RestartPod.class);
+
+            Seen four = five(3).configuration("1b", "0a", "1b", "2c", "3d").settling("demo-4");
+            waits(four.running("0a", "1b", "2c", "3d").admissible("4e").next(), "SeatsMoving", "demo-4");
+            isChangeTo(four.settling().running("1b").next(), "0a", "1b", "2c");
+        }
+
+        @Test
         void aNodeThatIsUnreadyAnywayIsTheNext() {
             assertThat(three(3).outdated(0, 2).unready(2).next()).asString().contains("demo-2");
         }

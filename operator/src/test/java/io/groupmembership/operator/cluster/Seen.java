@@ -24,6 +24,7 @@ final class Seen {
     private List<String> oldConfiguration = List.of();
     private String leader = "";
     private List<String> silent = List.of();
+    private List<String> settling = List.of();
     private long epoch;
     private final TreeMap<Integer, NodeSeen> nodes = new TreeMap<>();
     private final Set<Integer> claims = new HashSet<>();
@@ -126,6 +127,12 @@ final class Seen {
     /** What a leader that is added afterwards has not heard of. */
     Seen unheard(String... peers) {
         this.silent = List.of(peers);
+        return this;
+    }
+
+    /** What nodes that are added afterwards report as settling. */
+    Seen settling(String... nodeIds) {
+        this.settling = List.of(nodeIds);
         return this;
     }
 
@@ -303,7 +310,9 @@ final class Seen {
                 role.equals("leader") ? silent.stream().map(Seen::peerId).toList() : List.of(),
                 "demo",
                 peer(peer),
-                new RaftState.Contents(2, 14, 5));
+                new RaftState.Contents(2, 14, 5),
+ null,
+ settling);
     }
 
     static RaftState.Peer peer(String peer) {

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupMembershipCluster;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
@@ -13,7 +14,7 @@ class DirectoryInMemory implements ClusterDirectory {
     private volatile Reading reading = new Reading.Unknown("nothing was told yet");
 
     void knows(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
-        reading = new Reading.Known(namespace, clusters);
+        reading = new Reading.Known(namespace, clusters, _ -> GroupSpec.EMPTY);
     }
 
     void knowsNothing(String reason) {

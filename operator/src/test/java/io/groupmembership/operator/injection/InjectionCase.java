@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.crds.GroupSpec;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -59,6 +60,13 @@ record InjectionCase(String name, Path directory) {
             documents.forEachRemaining(clusters::add);
         }
         return clusters;
+    }
+
+    /** With the spec in group-spec.yaml, if there is one. */
+    ClusterDirectory.Reading.Known known() throws IOException {
+        Path file = directory.resolve("group-spec.yaml");
+        GroupSpec spec = Files.exists(file) ? YAML.readValue(file.toFile(), GroupSpec.class) : GroupSpec.EMPTY;
+        return new ClusterDirectory.Reading.Known(namespace(), clusters(), _ -> spec);
     }
 
     Path expected(String file) {

@@ -106,7 +106,7 @@ class InjectionDecisionTest {
     }
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
-        return InjectionDecision.of(pod, one.namespace(), one.clusters(), SETTINGS);
+        return InjectionDecision.of(pod, one.known(), SETTINGS);
     }
 
     private static JsonNode patched(JsonNode pod, ArrayNode patch) {

@@ -111,7 +111,7 @@ class PodMutatorTest {
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
         return InjectionDecision.of(
-                pod, one.namespace(), one.clusters(), new InjectionSettings("docker.io/groupmembership/sidecar:1"));
+                pod, one.known(), new InjectionSettings("docker.io/groupmembership/sidecar:1"));
     }
 
     private static List<String> paths(ArrayNode patch) {

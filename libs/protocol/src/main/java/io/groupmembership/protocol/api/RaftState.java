@@ -1,5 +1,7 @@
 package io.groupmembership.protocol.api;
 
+import io.groupmembership.protocol.cluster.PeerId;
+import java.util.Objects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param self the node as a peer, with the addresses that it gives to others; null from a node of an older version
  * @param contents null from a node of an older version, while the node has no Raft server, and while its state changes
  * @param stall null if the node makes progress or is idle, and from a node of an older version
+ * @param settlingNodes the nodeIds of nodes whose seats are about to move, or have just moved; null if there are none, or
+ *     if no member has three seats
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
@@ -37,10 +41,55 @@ public record RaftState(
         @Nullable String clusterName,
         @Nullable Peer self,
         @Nullable Contents contents,
-        @Nullable Stall stall) {
+        @Nullable Stall stall,
+        @Nullable List<String> settlingNodes) {
     public RaftState {
         // a node of an older version does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;
+    }
+
+    /** Without settling nodes. */
+    public RaftState(
+            String clusterId,
+            long recoveryEpoch,
+            String nodeId,
+            String peerId,
+            String role,
+            long term,
+            @Nullable String leader,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            long lastLogTerm,
+            long lastLogIndex,
+            List<Peer> peers,
+            List<Peer> oldPeers,
+            List<String> silentPeers,
+            @Nullable String clusterName,
+            @Nullable Peer self,
+            @Nullable Contents contents,
+            @Nullable Stall stall) {
+        this(
+                clusterId,
+                recoveryEpoch,
+                nodeId,
+                peerId,
+                role,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                snapshotIndex,
+                lastLogTerm,
+                lastLogIndex,
+                peers,
+                oldPeers,
+                silentPeers,
+                clusterName,
+                self,
+                contents,
+                stall,
+                null);
     }
 
     /** Without a stall. */
@@ -83,6 +132,17 @@ public record RaftState(
                 self,
                 contents,
                 null);
+    }
+
+    /**
+     * The nodes that must settle before this one can go without fencing members that have three seats. Silent peers don't
+     * count, because they may never return.
+     */
+    public List<String> mustSettleBefore(String leavingNodeId) {
+        return Objects.requireNonNullElse(settlingNodes, List.<String>of()).stream()
+                .filter(other -> !other.equals(leavingNodeId))
+                .filter(other -> silentPeers.stream().map(PeerId::nodeId).noneMatch(other::equals))
+                .toList();
     }
 
     /** The state of a node without a Raft server. */

@@ -35,6 +35,9 @@ public class SeatSilence {
         private long ackNanos;
         private long otherAckNanos;
 
+        /** The first ack after the node had heard nobody. */
+        private long resumedNanos;
+
         Witnesses(long nowNanos) {
             ackNanos = nowNanos - PATIENCE_NANOS;
         }
@@ -49,6 +52,9 @@ public class SeatSilence {
         if (heard.incarnation != watch.incarnation()) {
             heard.incarnation = watch.incarnation();
             heard.otherAckNanos = heard.ackNanos;
+        }
+        if (nowNanos - heard.ackNanos > witnessNanos(watch)) {
+            heard.resumedNanos = nowNanos;
         }
         heard.ackNanos = nowNanos;
         forget(watch);
@@ -99,13 +105,19 @@ public class SeatSilence {
         return watch.everHeard();
     }
 
-    /** One and a half intervals: only the first round that an outage spoils can have a witness. */
+    /** So only the first round that an outage spoils can have a witness. */
+    private static long witnessNanos(MemberMonitor watch) {
+        return watch.intervalNanos() * 3 / 2;
+    }
+
+    /** An ack that ends an outage says nothing about the round that was under way. */
     protected boolean hasWitness(MemberMonitor watch, long nowNanos) {
         Witnesses heard = byInterval.get(watch.intervalNanos());
         if (heard == null) {
             return true;
         }
         long ageNanos = nowNanos - (heard.incarnation == watch.incarnation() ? heard.otherAckNanos : heard.ackNanos);
-        return ageNanos <= watch.intervalNanos() * 3 / 2 || ageNanos >= PATIENCE_NANOS;
+        return (ageNanos <= witnessNanos(watch) && nowNanos - heard.resumedNanos >= watch.intervalNanos())
+                || ageNanos >= PATIENCE_NANOS;
     }
 }

@@ -211,6 +211,11 @@ public final class MembershipState {
         return tables.groups().memberCount();
     }
 
+    /** Whether any member has three seats. */
+    public boolean hasSeats() {
+        return !tables.groups().seatLoad().isEmpty();
+    }
+
     public int groupCount() {
         return tables.groups().size();
     }

@@ -22,6 +22,10 @@ final class SeatLoad {
         parts -= member.hasSeats() ? partsOfMember(policy) : 0;
     }
 
+    boolean isEmpty() {
+        return parts == 0;
+    }
+
     boolean hasRoomForMember(GroupPolicy policy) {
         return isAllowed(parts + partsOfMember(policy));
     }

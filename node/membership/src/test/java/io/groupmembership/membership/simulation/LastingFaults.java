@@ -56,9 +56,14 @@ final class LastingFaults {
             world.after(world.between(0, 5 * World.SECOND), () -> {
                 world.tell(() -> client.name() + " dies");
                 client.die();
-                world.after(LONGEST_SECONDS * World.SECOND, () -> isOut(client));
+                world.after(longestSeconds() * World.SECOND, () -> isOut(client));
             });
         }
+    }
+
+    /** With the usual timing a takeover is 1.25 s slower, and there may be four. */
+    private long longestSeconds() {
+        return LONGEST_SECONDS + (simulation.plan.hasCurrentAgents() ? 5 : 0);
     }
 
     private void isOut(Client client) {
@@ -69,7 +74,7 @@ final class LastingFaults {
                 .isPresent();
         if (in) {
             throw new Violation(
-                    "completeness: " + client.name() + " has been dead for " + LONGEST_SECONDS + " s, and is still in");
+                    "completeness: " + client.name() + " has been dead for " + longestSeconds() + " s, and is still in");
         }
     }
 }

@@ -33,6 +33,14 @@ class SeatSimulationTest {
                 .isEmpty();
     }
 
+    /** The outage spoils two rounds, and another member is heard just before it and just after it. */
+    @ParameterizedTest
+    @ValueSource(longs = {90_399, 138_288, 193_880})
+    void anOutageOfTwoRoundsRemovesNobody(long seed) {
+        assertThat(Simulation.run(Plan.ofSeats(seed), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
     static List<SeatMutation> mutations() {
         return SeatMutation.all();
     }

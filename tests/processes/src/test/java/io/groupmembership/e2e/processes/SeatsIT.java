@@ -91,8 +91,10 @@ class SeatsIT {
         for (String victim : List.of(cluster.leader(), cluster.followers().getFirst())) {
             cluster.kill(victim);
             awaitSeats(victim, 0);
+            assertThat(settlingNodes()).contains(victim);
             cluster.restart(victim);
             awaitSeats(victim, 2);
+            await("the seats settle").atMost(Nodes.LIMIT).until(() -> settlingNodes().isEmpty());
         }
         group.withPolicy(Group.PATIENT);
         await().during(Duration.ofSeconds(4))
@@ -101,6 +103,11 @@ class SeatsIT {
 
         assertThat(before.states()).doesNotContain("fenced");
         assertThat(after.states()).doesNotContain("fenced");
+    }
+
+    private static String settlingNodes() throws Exception {
+        JsonNode nodes = cluster.api(cluster.leader()).get("/v1/raft").json().path("settlingNodes");
+        return nodes.isArray() ? nodes.toString() : "";
     }
 
     private static void awaitSeats(String nodeId, int members) {

@@ -1,0 +1,1 @@
+heartbeat: {intervalMillis: 100, misses: 4}
