@@ -197,9 +197,9 @@ spec:
                     intervalMillis:
                       type: integer
                       format: int64
-                      description: The time between two heartbeats in milliseconds, 1000 to 60000.
+                      description: The time between two heartbeats in milliseconds, 100 to 60000.
                       default: 5000
-                      minimum: 1000
+                      minimum: 100
                       maximum: 60000
                     misses:
                       type: integer

@@ -106,8 +106,8 @@ spec:
                     intervalMillis:
                       type: integer
                       format: int64
-                      description: The time between two heartbeats in milliseconds, 1000 to 60000.
-                      minimum: 1000
+                      description: The time between two heartbeats in milliseconds, 100 to 60000.
+                      minimum: 100
                       maximum: 60000
                     misses:
                       type: integer
