@@ -29,6 +29,12 @@ public final class Limits {
     /** The most that a policy may allow. */
     public static final int MAX_MEMBERS = 1_000_000;
 
+    /** Shards of one group. */
+    public static final int SHARDS = 65_536;
+
+    /** Shards of all groups of a cluster together. */
+    public static final int CLUSTER_SHARDS = 1_048_576;
+
     /** Characters of a key of the key-value store. */
     public static final int KEY_CHARACTERS = 512;
 

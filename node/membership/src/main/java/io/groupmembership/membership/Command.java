@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.lease.Grant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -86,6 +87,27 @@ public sealed interface Command {
      * @param token a member's lead order
      */
     record IfLeader(GroupKey group, long token, KvWrite write) implements Command {}
+
+    /** Changes a key only if the grant is the present one of its shard. */
+    record IfOwner(GroupKey group, Grant grant, KvWrite write) implements Command {}
+
+    /** Sets the number of a group's shards. It applies once no shard of the old count has an owner. */
+    record PutShards(GroupKey group, int count) implements Command {}
+
+    /** Grants free shards to their heirs, and recalls the others for them. Safe whatever it says. */
+    record MoveShards(GroupKey group, List<Move> moves) implements Command {}
+
+    /** @param heir an incarnation; skipped unless that member can get shards */
+    record Move(long heir, List<Integer> shards) {}
+
+    /**
+     * Sent by a member's agent.
+     *
+     * @param capacity how many shards it takes at most
+     * @param released has no effect on a later grant, so the request may be repeated or arrive late
+     */
+    record ReportShards(GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released)
+            implements Command {}
 
     /**
      * A node registers, or changes its addresses. A new node is live; one that was declared down becomes live only with

@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import java.util.Set;
 /** Receives a command's changes, in order, while it is applied. Must return at once and not call back. */
 public interface EventSink {
     /** Ignores all changes. */
@@ -23,6 +24,13 @@ public interface EventSink {
      * from a higher one.
      */
     default void groupForgotten(GroupKey group) {}
+
+    /**
+     * The shards of a group have changed, or the members that can get some.
+     *
+     * @param incarnations of the members whose own lists have changed
+     */
+    default void shardsChanged(GroupKey group, Set<Long> incarnations) {}
 
     default void policyChanged(GroupKey group, GroupPolicy policy) {}
 

@@ -19,10 +19,13 @@ public enum FormatLevel {
     /** Writes can be conditional on a leader's token, a member can stand by, and a pod needs no agent. */
     CONDITIONS(5, 6),
     /** Members with a short lease have three seats. */
-    SEATS(6, 7);
+    SEATS(6, 7),
+
+    /** Groups have shards. */
+    SHARDS(7, 8);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = SEATS;
+    public static final FormatLevel LATEST = SHARDS;
 
     private final int number;
     private final int snapshotVersion;
@@ -47,6 +50,7 @@ public enum FormatLevel {
             case Command.IfLeader _ -> CONDITIONS;
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
+            case Command.PutShards _, Command.MoveShards _, Command.ReportShards _, Command.IfOwner _ -> SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
             // no default, so that a new command can't reach older nodes by mistake

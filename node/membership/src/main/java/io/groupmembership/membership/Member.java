@@ -208,6 +208,11 @@ public record Member(
         return spec.mode() == HeartbeatMode.UDP;
     }
 
+    /** Whether it may get shards, if it asks for some. */
+    public boolean mayGetShards() {
+        return revocation == null && !orUsual().drained() && !orUsual().unready();
+    }
+
     public String memberId() {
         return spec.memberId();
     }

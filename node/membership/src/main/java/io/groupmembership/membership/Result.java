@@ -77,6 +77,12 @@ public sealed interface Result {
         /** The token does not lead the group, or the group does not exist. */
         NOT_LEADER,
         /** The number is how many heartbeats a second the members with three seats may have. */
-        TOO_MANY_HEARTBEATS
+        TOO_MANY_HEARTBEATS,
+        /** The number is how many shards the cluster may have. */
+        TOO_MANY_SHARDS,
+        /** The token is not the present one of the shard, or the shard does not exist. */
+        NOT_OWNER,
+        /** The member can't be fenced, so it can't own shards. */
+        NO_LEASE
     }
 }

@@ -54,7 +54,12 @@ public class Candidacy {
         /** The readers that have promises are connected, and may give them back. */
         WAIT,
         /** It must stay in the view until its lease has expired. */
-        REVOKE
+        REVOKE;
+
+        /** The more careful of the two. */
+        public Goodbye orLater(Goodbye other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
     }
 
     private final long incarnation;

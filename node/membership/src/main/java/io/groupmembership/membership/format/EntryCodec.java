@@ -1,5 +1,6 @@
 package io.groupmembership.membership.format;
 
+import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
@@ -159,6 +160,25 @@ public final class EntryCodec {
             case Command.IfLeader(GroupKey group, long token, Command.KvWrite write) -> {
                 write(out.putByte(19), group);
                 write(out.putLong(token), write);
+            }
+            case Command.PutShards(GroupKey group, int count) -> {
+                write(out.putByte(22), group);
+                out.putSize(count, Limits.SHARDS);
+            }
+            case Command.MoveShards(GroupKey group, List<Command.Move> moves) -> {
+                write(out.putByte(23), group);
+                ShardCodec.writeMoves(out, moves);
+            }
+            case Command.ReportShards report -> {
+                write(out.putByte(24), report.group());
+                out.putString(report.memberId(), TEXT_BYTES)
+                        .putLong(report.incarnation())
+                        .putSize(report.capacity(), Limits.SHARDS);
+                ShardCodec.writeGrants(out, report.released());
+            }
+            case Command.IfOwner(GroupKey group, Grant grant, Command.KvWrite write) -> {
+                write(out.putByte(25), group);
+                write(ShardCodec.write(out, grant), write);
             }
             case Command.NodeUp(String nodeId, String address, String udpAddress, String hashKey) -> {
                 if (!isHashKey(hashKey.getBytes(StandardCharsets.UTF_8))) {
@@ -321,6 +341,16 @@ public final class EntryCodec {
                 }
                 yield new Command.Condemn(members);
             }
+            case 22 -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
+            case 23 -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
+            case 24 ->
+                new Command.ReportShards(
+                        readGroup(in),
+                        in.getString(TEXT_BYTES),
+                        in.getLong(),
+                        in.getSize(Limits.SHARDS),
+                        ShardCodec.readGrants(in));
+            case 25 -> new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
     }

@@ -31,7 +31,7 @@ final class DryRun extends MemberRules {
         this.tables = tables;
     }
 
-    /** The result of a join, an amendment, a deletion, a policy or a leader's write that changes nothing. Otherwise empty. */
+    /** The result of a command above the first level that changes nothing. Otherwise empty. */
     Optional<Result> resultIfUnchanged(Command command) {
         return switch (command) {
             case Command.Join join -> resultOf(join);
@@ -39,6 +39,9 @@ final class DryRun extends MemberRules {
             case Command.DeleteGroup delete -> refusalOf(delete);
             case Command.PutPolicy put -> new PolicyRule(tables).refusalOf(put);
             case Command.IfLeader write -> new KeyRules(tables).refusalOf(write);
+            case Command.IfOwner write -> new KeyRules(tables).refusalOf(write);
+            case Command.PutShards put -> new ShardRules(tables).resultIfUnchanged(put);
+            case Command.ReportShards report -> new ShardRules(tables).refusalOf(report);
             default -> Optional.empty();
         };
     }

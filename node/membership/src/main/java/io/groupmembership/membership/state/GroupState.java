@@ -1,5 +1,7 @@
 package io.groupmembership.membership.state;
 
+import java.util.Set;
+import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
@@ -7,11 +9,12 @@ import io.groupmembership.membership.Member;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One group: its members, its view number and its policy. */
+/** One group: its members, its view number, its policy and its shards. */
 final class GroupState {
     private final GroupKey key;
     private final MemberTable members = new MemberTable();
     private Optional<GroupPolicy> ownPolicy = Optional.empty();
+    private @Nullable ShardState shards;
     private long view;
     private long changedAtMillis;
     private long changedAtIndex;
@@ -74,9 +77,32 @@ final class GroupState {
         ownPolicy = policy;
     }
 
+    /** Null unless the group has shards, or a member asks for some. */
+    @Nullable ShardState shards() {
+        return shards;
+    }
+
+    ShardState shardsOrNew() {
+        shards = shards == null ? new ShardState() : shards;
+        return shards;
+    }
+
+    void setShards(ShardState restored) {
+        shards = restored;
+    }
+
+    /** Call this after a command has changed the shards, or who may get them. */
+    void settleShards(Applying applying) {
+        if (shards != null) {
+            Set<Long> changed = shards.settle(applying.entry().leaderMillis());
+            shards = shards.isBlank() ? null : shards;
+            applying.events().shardsChanged(key, changed);
+        }
+    }
+
     /** Whether only its view number would be lost if this group were dropped. */
     boolean isBlank() {
-        return members.size() == 0 && ownPolicy.isEmpty();
+        return members.size() == 0 && ownPolicy.isEmpty() && shards == null;
     }
 
     /** The memberId of the member that leads. */

@@ -48,6 +48,22 @@ class KeyRules {
                 : Optional.of(NOT_LEADER);
     }
 
+    Result writeIfOwner(Command.IfOwner command, Applying applying) {
+        return refusalOf(command).orElseGet(() -> write(command.write(), applying));
+    }
+
+    /** The owner of a recalled shard may write until it releases it. */
+    Optional<Result> refusalOf(Command.IfOwner command) {
+        boolean owns = tables.groups()
+                .find(command.group())
+                .map(GroupState::shards)
+                .filter(shards -> shards.isPresent(command.grant()))
+                .isPresent();
+        return owns
+                ? tables.store().refusalOf(command.write())
+                : Optional.of(new Result.Refused(Result.Refusal.NOT_OWNER, 0));
+    }
+
     boolean leads(GroupKey group, long token) {
         return tables.groups()
                 .find(group)

@@ -69,6 +69,10 @@ public final class MemberCodec {
                     member.seats().forEach(seat -> out.putSize(seat.slot() + 1).putSize(seat.epoch()));
                 }
             });
+            if (state.level().includes(FormatLevel.SHARDS)) {
+                out.putBoolean(group.shards() != null);
+                Optional.ofNullable(group.shards()).ifPresent(shards -> shards.write(out));
+            }
         }
     }
 
@@ -82,6 +86,9 @@ public final class MemberCodec {
                     ? readLease(in, member)
                     : member.withLeaseOf(group.policy().leaseMillis());
             group.members().add(withSeats && in.getBoolean() ? member.seated(readSeats(in, slots)) : member);
+        }
+        if (version >= Snapshot.WITH_SHARDS && in.getBoolean()) {
+            group.setShards(ShardState.read(in));
         }
         return group;
     }

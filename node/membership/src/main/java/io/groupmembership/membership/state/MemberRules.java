@@ -187,6 +187,7 @@ class MemberRules {
         Member revoked = member.revoked(why);
         next.group().members().replace(revoked);
         next.applying().events().revoked(next.group().key(), revoked);
+        next.group().settleShards(next.applying());
         return new Result.Revoked(member.incarnation());
     }
 

@@ -1,5 +1,9 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.protocol.lease.ShardList;
+import java.util.Objects;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
@@ -48,6 +52,7 @@ public final class MembershipState {
     private final MemberRules members;
     private final NodeRules nodes;
     private final KeyRules keys;
+    private final ShardRules shards;
     private final RecoveryRule recovery;
     private final BatchResults batchResults = new BatchResults();
     private final RequestResults requestResults = new RequestResults();
@@ -65,11 +70,11 @@ public final class MembershipState {
 
     /** The rules for a state, created for its tables. */
     record Rules(
-            Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes, Function<Tables, KeyRules> keys) {
+            Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes, Function<Tables, KeyRules> keys, Function<Tables, ShardRules> shards) {
         static final Rules USUAL = new Rules(MemberRules::new, NodeRules::new);
 
         Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {
-            this(members, nodes, KeyRules::new);
+            this(members, nodes, KeyRules::new, ShardRules::new);
         }
     }
 
@@ -98,6 +103,7 @@ public final class MembershipState {
         this.members = rules.members().apply(tables);
         this.nodes = rules.nodes().apply(tables);
         this.keys = rules.keys().apply(tables);
+        this.shards = rules.shards().apply(tables);
         this.recovery = new RecoveryRule(tables, batchResults, requestResults);
     }
 
@@ -164,6 +170,10 @@ public final class MembershipState {
             case Command.PutPolicy put -> new PolicyRule(tables).put(put, applying);
             case Command.KvWrite write -> keys.write(write, applying);
             case Command.IfLeader write -> keys.writeIfLeader(write, applying);
+            case Command.IfOwner write -> keys.writeIfOwner(write, applying);
+            case Command.PutShards put -> shards.put(put, applying);
+            case Command.MoveShards move -> shards.move(move, applying);
+            case Command.ReportShards report -> shards.report(report, applying);
             case Command.NodeUp up -> nodes.nodeUp(up, applying);
             case Command.NodeDown down -> nodes.nodeDown(down, applying);
             case Command.Tick tick -> nodes.tick(tick, applying);
@@ -256,6 +266,37 @@ public final class MembershipState {
 
     public GroupPolicy policy(GroupKey key) {
         return tables.groups().find(key).map(GroupState::policy).orElse(GroupPolicy.DEFAULT);
+    }
+
+    /** The owners of a group's shards; empty unless it has shards, or a member asks for some. */
+    public Optional<ShardMap> shards(GroupKey key) {
+        return tables.groups()
+                .find(key)
+                .flatMap(group -> Optional.ofNullable(group.shards()).map(all -> all.map(group)));
+    }
+
+    /** Like {@link #shards}, but does not copy the table. */
+    public Optional<ShardSummary> shardSummary(GroupKey key) {
+        return tables.groups()
+                .find(key)
+                .flatMap(group -> Optional.ofNullable(group.shards()).map(all -> all.summary(group)));
+    }
+
+    /** The groups for which {@link #shards} has a value. */
+    public List<GroupKey> shardedGroups() {
+        return tables.groups().all().stream()
+                .filter(group -> group.shards() != null)
+                .map(GroupState::key)
+                .toList();
+    }
+
+    /** The shards of a member; empty if the group has no such member. */
+    public Optional<ShardList> shardsOf(GroupKey key, String memberId, long incarnation) {
+        return member(key, memberId)
+                .filter(member -> member.incarnation() == incarnation)
+                .flatMap(_ -> tables.groups().find(key))
+                .map(group -> Objects.requireNonNullElseGet(group.shards(), ShardState::new)
+                        .listOf(incarnation, position()));
     }
 
     /** The longest lease that any group grants its members now. */

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import java.util.Optional;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
@@ -88,6 +89,7 @@ final class NextView {
 
     void remove(Member member, LeaveReason reason, Evidence evidence) {
         group.members().remove(member);
+        Optional.ofNullable(group.shards()).ifPresent(shards -> shards.remove(member.incarnation()));
         tables.groups().addMembers(-1);
         tables.nodes().addLoad(member.monitorSlot(), -1);
         tables.groups().seatLoad().remove(member, group.policy());
@@ -130,5 +132,6 @@ final class NextView {
                 List.copyOf(amended));
         tables.history().add(change);
         applying.events().viewChanged(change);
+        group.settleShards(applying);
     }
 }

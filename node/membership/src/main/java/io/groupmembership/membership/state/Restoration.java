@@ -14,7 +14,7 @@ import java.util.UUID;
 /**
  * Creates the initial state of a new cluster from a backup.
  *
- * <p>Groups with their policies and view numbers, values and removal records are kept. Members are not: their leases
+ * <p>Groups with their policies, shard counts and view numbers, values and removal records are kept. Members are not: their leases
  * were granted by nodes of the old cluster, and their keys are derived from its secrets. Each gets a removal record
  * that says that it must join again; kept members do so by themselves, with their changes. The recovery epoch is a later one, so all further numbers are larger than any that
  * the old cluster used after the backup; watchers start over, and values have new versions.
@@ -87,6 +87,11 @@ public final class Restoration {
         GroupState group =
                 new GroupState(before.key(), before.view(), before.changedAtMillis(), before.changedAtIndex());
         group.setOwnPolicy(before.ownPolicy());
+        ShardState shards = before.shards();
+        if (shards != null && shards.nextCount() > 0) {
+            group.shardsOrNew().setNextCount(shards.nextCount());
+            group.shardsOrNew().settle(atMillis);
+        }
         group.raiseView(floor);
         if (before.members().size() > 0) {
             group.advance(atMillis, backup.appliedIndex());

@@ -36,7 +36,7 @@ import java.util.zip.CheckedOutputStream;
  *
  * <pre>
  * "GMSNAP" (6 bytes), a zero, the version (1 byte): that of the state's {@link FormatLevel}
- * body: identity and counters, nodes, groups with members, history, removals, results, key-value entries
+ * body: identity and counters, nodes, groups with members and shards, history, removals, results, key-value entries
  * CRC-32C of all before it (8 bytes)
  * </pre>
  *
@@ -50,6 +50,7 @@ public final class Snapshot {
 
     static final int WITH_AMENDMENTS = 3;
     static final int WITH_SEATS = 7;
+    static final int WITH_SHARDS = 8;
 
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;

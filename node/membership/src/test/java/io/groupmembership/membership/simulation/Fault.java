@@ -52,6 +52,11 @@ record Fault(Kind kind, long atMillis, long seed) {
             case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
             case SEAT_THE_SUSPECTED -> ofMembers.seatTheSuspected();
             case CUT_SEATS -> ofMembers.cutSeats();
+            case SHARDS -> simulation.hasShards = true;
+            case RESIZE -> new ShardFaults(simulation, random).resize();
+            case MOVE_ANYHOW -> new ShardFaults(simulation, random).moveAnyhow();
+            case PAUSE_WORKER -> new ShardFaults(simulation, random).pauseWorker();
+            case RESTART_WORKER -> new ShardFaults(simulation, random).restartWorker();
             case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
             case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
@@ -124,8 +129,24 @@ record Fault(Kind kind, long atMillis, long seed) {
         CURRENT_AGENTS,
         BRIEFLY_SILENCE_MEMBER,
         CUT_SEATS,
-        SEAT_THE_SUSPECTED
+        SEAT_THE_SUSPECTED,
+        SHARDS,
+        RESIZE,
+        MOVE_ANYHOW,
+        PAUSE_WORKER,
+        RESTART_WORKER
     }
+
+    /** What a plan with shards draws in addition. */
+    static final List<Kind> OF_SHARDS = List.of(
+            Kind.RESIZE,
+            Kind.MOVE_ANYHOW,
+            Kind.MOVE_ANYHOW,
+            Kind.PAUSE_WORKER,
+            Kind.PAUSE_WORKER,
+            Kind.RESTART_WORKER,
+            Kind.PAUSE_MEMBER,
+            Kind.NEW_MEMBER);
 
     /** From what a plan for the lead draws in addition. */
     static final List<Kind> OF_LEADERS = List.of(

@@ -35,6 +35,7 @@ final class LeadAgent extends Client {
     private static final String COMMAND = "the command";
 
     final List<Application> applications = new ArrayList<>();
+    final Optional<ShardAgent> shards;
 
     private final Simulation simulation;
     private final World world;
@@ -74,7 +75,7 @@ final class LeadAgent extends Client {
     }
 
     /** A timer that keeps only its earliest time. */
-    private final class Alarm {
+    final class Alarm {
         private final Runnable action;
         private long dueNanos = Long.MAX_VALUE;
 
@@ -109,6 +110,9 @@ final class LeadAgent extends Client {
                 : whileLeader ? Role.STANDS_BY : Role.LEADS_WHEN_READY;
         this.stopNanos = ofCommand.nextInt(3) * 700L * World.MILLI;
         this.hasCommand = random.nextBoolean() || whileLeader;
+        this.shards = simulation.hasShards && hasLease()
+                ? Optional.of(new ShardAgent(simulation, this, hasCommand))
+                : Optional.empty();
         List<Application.Kind> kinds = List.of(Application.Kind.values());
         if (whileLeader) {
             applications.add(new Application(simulation, this, kinds.get(random.nextInt(1, 3)), false));
@@ -126,6 +130,25 @@ final class LeadAgent extends Client {
     void start() {
         super.start();
         applications.forEach(Application::start);
+        shards.ifPresent(ShardAgent::start);
+    }
+
+    Alarm newAlarm() {
+        return new Alarm(this::changed);
+    }
+
+    /** Until when the application may be promised something; now if it may not. */
+    long promiseEndsNanos() {
+        return believes() && !candidacy.isVoid() ? leaseEndsNanos : clockNow();
+    }
+
+    private void stepDownForGood() {
+        candidacy.stepDown();
+        shards.ifPresent(agent -> agent.ownership().end());
+    }
+
+    private void endWorkers() {
+        shards.ifPresent(agent -> agent.workers.forEach(ShardWorker::die));
     }
 
     List<Leader> leaders() {
@@ -157,6 +180,7 @@ final class LeadAgent extends Client {
             knownView = answer.view() - 1;
             fullViewNeeded = !answer.created();
             sent = new Step.Nothing();
+            shards.ifPresent(ShardAgent::admitted);
         } else if (simulation.parts.repeatedJoinSkipsViews()) {
             knownView = Math.max(knownView, answer.view());
             lag.reached(knownView);
@@ -182,7 +206,7 @@ final class LeadAgent extends Client {
     @Override
     void anew() {
         closeStream();
-        candidacy.stepDown();
+        stepDownForGood();
         super.anew();
     }
 
@@ -391,6 +415,7 @@ final class LeadAgent extends Client {
                 watcher.application.send(watcher.life, answer);
             }
         });
+        shards.ifPresent(ShardAgent::changed);
         if (left) {
             sayGoodbye(false);
         } else if (wants && heartbeat.holds(heartbeat.incarnation())) {
@@ -456,7 +481,7 @@ final class LeadAgent extends Client {
         return new Command.Amend(group, memberId, OptionalLong.of(heartbeat.incarnation()), List.of(amendment));
     }
 
-    private void alsoLate(Command command) {
+    void alsoLate(Command command) {
         alsoLate(() -> ask(command, _ -> {}));
     }
 
@@ -473,6 +498,7 @@ final class LeadAgent extends Client {
     @Override
     void dieWithApplication() {
         applications.forEach(Application::die);
+        endWorkers();
         if (command != null) {
             command.kill();
         }
@@ -491,18 +517,21 @@ final class LeadAgent extends Client {
         }
         if (applicationEnded) {
             applications.stream().filter(one -> one.ofCommand).forEach(Application::die);
+            endWorkers();
         }
         wants = false;
         left = true;
         closeStream();
         heartbeat.end();
-        candidacy.stepDown();
+        stepDownForGood();
         world.timer(this, world.now(), this::changed);
         world.timer(this, world.now() + READERS_NANOS, () -> sayGoodbye(true));
     }
 
     private void sayGoodbye(boolean late) {
-        Goodbye goodbye = candidacy.goodbye(applicationEnded, connected.keySet(), clockNow());
+        Goodbye goodbye = candidacy
+                .goodbye(applicationEnded, connected.keySet(), clockNow())
+                .orLater(shards.map(agent -> agent.goodbye(applicationEnded)).orElse(Goodbye.LEAVE));
         if (saidGoodbye || (goodbye == Goodbye.WAIT && !late)) {
             return;
         }

@@ -1,5 +1,10 @@
 package io.groupmembership.membership.simulation;
 
+import java.util.TreeMap;
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.membership.ShardMap;
+import java.util.List;
+import java.util.HashSet;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.detection.NodeLiveness;
@@ -18,6 +23,8 @@ final class Leading {
     private final NodeLiveness roll;
     private final RemovalBatcher cut;
     private final SeatVotes votes;
+    private final Map<GroupKey, ShardPlanner> planners = new TreeMap<>();
+    private final Set<GroupKey> changed = new HashSet<>();
 
     Leading(Simulation simulation, Node node) {
         this.simulation = simulation;
@@ -25,6 +32,23 @@ final class Leading {
         this.roll = simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow());
         this.votes = simulation.parts.seatVotes(node.clockNow());
         this.cut = new RemovalBatcher(simulation.timing);
+        node.state.shardedGroups().forEach(this::shardsChanged);
+    }
+
+    void shardsChanged(GroupKey group) {
+        planners.computeIfAbsent(group, _ -> simulation.parts.shardPlanner());
+        changed.add(group);
+    }
+
+    private void planShards() {
+        planners.forEach((group, planner) -> {
+            if (changed.remove(group) || planner.isDue(node.clockNow())) {
+                List<Command.Move> moves = planner.plan(node.state.shards(group).orElse(ShardMap.NONE), node.clockNow());
+                if (!moves.isEmpty()) {
+                    simulation.raft.proposeAsLeader(node, new Command.MoveShards(group, moves));
+                }
+            }
+        });
     }
 
     void heard(Command.Beat beat, Map<GroupKey, Integer> missing) {
@@ -52,6 +76,7 @@ final class Leading {
     }
 
     void turn() {
+        planShards();
         countVotes();
         roll.turn(simulation.log.size() - 1L, node.state.nodes(), node.state::longestLeaseMillis, node.clockNow())
                 .forEach(command -> simulation.raft.proposeAsLeader(node, command));

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import java.util.Set;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
@@ -228,6 +229,9 @@ final class Node extends Actor implements EventSink {
         others();
         heartbeats.reconcile(members());
         oldAgents.forgetAll();
+        if (leading != null) {
+            state.shardedGroups().forEach(leading::shardsChanged);
+        }
         flushStreams();
     }
 
@@ -272,6 +276,16 @@ final class Node extends Actor implements EventSink {
         simulation.checks.installed(this, change);
         oldAgents.viewChanged(state, change, clockNow());
         flushStreams();
+    }
+
+    @Override
+    public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+        simulation.agents().stream()
+                .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
+                .forEach(agent -> agent.shards.ifPresent(shards -> shards.listChanged(this)));
+        if (leading != null) {
+            leading.shardsChanged(group);
+        }
     }
 
     @Override

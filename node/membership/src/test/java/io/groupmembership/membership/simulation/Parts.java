@@ -1,5 +1,7 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -89,6 +91,18 @@ class Parts implements SimulatedState.Mutation {
     }
 
     boolean nodesKnowStandbys() {
+        return true;
+    }
+
+    Ownership ownership(long nowNanos) {
+        return new Ownership(nowNanos);
+    }
+
+    ShardPlanner shardPlanner() {
+        return new ShardPlanner();
+    }
+
+    boolean goodbyeWaitsForShards() {
         return true;
     }
 

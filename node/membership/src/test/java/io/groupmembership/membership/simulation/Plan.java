@@ -126,6 +126,21 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                 List.copyOf(faults));
     }
 
+    /** Like {@link #ofLead}, or one time in ten like {@link #ofSeats}, with applications that ask for shards. */
+    static Plan ofShards(long seed) {
+        SplittableRandom random = new SplittableRandom(seed - ANOTHER_STREAM);
+        Plan usual = random.nextInt(10) == 0 ? ofSeats(seed) : ofLead(seed);
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);
+        faults.add(1, new Fault(Fault.Kind.SHARDS, 0, 0));
+        faults.add(new Fault(Fault.Kind.RESIZE, random.nextLong(2_000, 7_000), random.nextLong()));
+        for (int i = random.nextInt(4, 20); i > 0; i--) {
+            Fault.Kind kind = Fault.OF_SHARDS.get(random.nextInt(Fault.OF_SHARDS.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        return usual.with(faults);
+    }
+
     /** Whether most agents count seats, and name their machines. */
     boolean hasCurrentAgents() {
         return !faults.isEmpty() && faults.getFirst().kind() == Fault.Kind.CURRENT_AGENTS;

@@ -19,7 +19,7 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
-    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats);
+    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards);
 
     private Simulate() {}
 
@@ -51,8 +51,9 @@ public final class Simulate {
                         case "lead" -> List.of(Plan::ofLead);
                         case "commands" -> List.of(Plan::ofCommands);
                         case "seats" -> List.of(Plan::ofSeats);
+                        case "shards" -> List.of(Plan::ofShards);
                         default ->
-                            throw new IllegalArgumentException("--only must be membership, lead, commands or seats");
+                            throw new IllegalArgumentException("--only must be membership, lead, commands, seats or shards");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -44,6 +44,7 @@ final class Simulation {
     final Raft raft;
     final Checks checks;
     final LeadChecks leadChecks = new LeadChecks(this);
+    final ShardChecks shardChecks = new ShardChecks(this);
 
     /** Which release the processes run. */
     enum Releases {
@@ -57,6 +58,9 @@ final class Simulation {
     boolean hasApplications;
     /** Whether those applications may have checks, and may run only on the leader. */
     boolean hasCommands;
+
+    /** Whether those applications ask for shards. */
+    boolean hasShards;
 
     UUID cluster = new UUID(1, 2);
     long recoveryEpoch;
@@ -133,7 +137,7 @@ final class Simulation {
                 simulation.world.events(),
                 simulation.checks.removals(),
                 simulation.checks.falseRemovals(),
-                simulation.leadChecks.handovers(),
+                simulation.leadChecks.handovers() + simulation.shardChecks.handovers(),
                 violation);
     }
 
@@ -199,6 +203,10 @@ final class Simulation {
     private void end(Plan.Ending ending, Node node) {
         switch (ending) {
             case ALL_IS_WELL -> {
+                if (hasShards) {
+                    // a trial would leave too little time for the balance
+                    return;
+                }
                 if (plan.hasCurrentAgents()) {
                     world.after(CALM_NANOS, () -> new SeatTrials(this, world.random.split()).runOne());
                 } else if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {

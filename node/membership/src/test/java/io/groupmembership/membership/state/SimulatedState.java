@@ -69,6 +69,11 @@ public final class SimulatedState {
             return false;
         }
 
+        /** Which rule about shards is broken. */
+        default ShardMistake shardMistake() {
+            return ShardMistake.NONE;
+        }
+
         /** Changes the member whose seats have just moved. */
         default Member afterMove(Member before, Member after) {
             return after;
@@ -112,7 +117,7 @@ public final class SimulatedState {
                         }
                         return result;
                     }
-                });
+                }, KeyRules::new, tables -> mutation.shardMistake().rules(tables));
     }
 
     private static final class MutantMembers extends MemberRules {

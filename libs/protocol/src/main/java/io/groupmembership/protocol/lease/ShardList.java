@@ -1,0 +1,14 @@
+package io.groupmembership.protocol.lease;
+
+import java.util.List;
+/**
+ * What the nodes have on record for one member.
+ *
+ * @param position of the state in the log; a list with a larger one is newer
+ * @param count how many shards the group has
+ * @param capacity how many shards the member takes at most
+ * @param recalled the shards that it still owns, but should release
+ */
+public record ShardList(long position, int count, int capacity, List<Grant> kept, List<Grant> recalled) {
+    public static final ShardList NONE = new ShardList(-1, 0, 0, List.of(), List.of());
+}

@@ -1,0 +1,53 @@
+package io.groupmembership.membership;
+
+import io.groupmembership.protocol.api.ShardTable;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import java.util.ArrayList;
+/** The owners of a group's shards at one moment. Members are named by incarnation, and 0 stands for none. Immutable. */
+public final class ShardMap {
+    public static final ShardMap NONE = new ShardMap(ShardSummary.NONE, new long[0], new long[0]);
+
+    private final ShardSummary summary;
+    private final long[] owners;
+    private final long[] heirs;
+
+    /** Keeps the arrays. */
+    public ShardMap(ShardSummary summary, long[] owners, long[] heirs) {
+        this.summary = summary;
+        this.owners = owners;
+        this.heirs = heirs;
+    }
+
+    public ShardSummary summary() {
+        return summary;
+    }
+
+    public long owner(int shard) {
+        return owners[shard];
+    }
+
+    /** The member for which the shard was recalled. */
+    public long heir(int shard) {
+        return heirs[shard];
+    }
+
+    /** In the terms of the API. */
+    public ShardTable describe(long nowMillis) {
+        Map<Long, List<Integer>> byOwner = new HashMap<>();
+        for (int shard = 0; shard < owners.length; shard++) {
+            byOwner.computeIfAbsent(owners[shard], _ -> new ArrayList<>()).add(shard);
+        }
+        return summary.describe(
+                nowMillis,
+                summary.takers().stream()
+                        .map(ShardSummary.Taker::member)
+                        .map(member -> new ShardTable.ShardOwner(
+                                member.memberId(),
+                                member.incarnation(),
+                                member.spec().address(),
+                                byOwner.getOrDefault(member.incarnation(), List.of())))
+                        .toList());
+    }
+}

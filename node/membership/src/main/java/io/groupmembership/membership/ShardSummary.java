@@ -1,0 +1,67 @@
+package io.groupmembership.membership;
+
+import io.groupmembership.protocol.api.ShardTable;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.IntSummaryStatistics;
+import io.groupmembership.protocol.api.ShardTable.ShardProblem;
+/**
+ * The shards of a group in numbers.
+ *
+ * @param nextCount differs from the count until all owners have released their shards
+ * @param recalled how many of the owned shards should be released
+ * @param takers in join order
+ * @param movedAtMillis the time of the last change, by the clock of the node that led then
+ * @param leaseMillis the longest lease of the group's policy
+ */
+public record ShardSummary(
+        int count, int nextCount, int owned, int recalled, List<Taker> takers, long movedAtMillis, long leaseMillis) {
+    public static final ShardSummary NONE = new ShardSummary(0, 0, 0, 0, List.of(), 0, 0);
+
+    /** A release takes a lease at most. This is for elections, repeated requests and clocks that differ. */
+    private static final long STUCK_MARGIN_MILLIS = 15_000;
+
+    /**
+     * A member that takes shards, or still has some.
+     *
+     * @param capacity 0 if it can't get shards now
+     */
+    public record Taker(Member member, int capacity, int held) {}
+
+    /** In the terms of the API. */
+    public ShardTable describe(long nowMillis, @Nullable List<ShardTable.ShardOwner> owners) {
+        IntSummaryStatistics held = takers.stream()
+                .filter(taker -> taker.capacity() > 0)
+                .mapToInt(Taker::held)
+                .summaryStatistics();
+        int able = (int) held.getCount();
+        return new ShardTable(
+                count,
+                nextCount == count ? null : nextCount,
+                owned,
+                recalled,
+                able,
+                able == 0 ? 0 : held.getMin(),
+                able == 0 ? 0 : held.getMax(),
+                problem(able, nowMillis),
+                owners);
+    }
+
+    private @Nullable ShardProblem problem(int able, long nowMillis) {
+        if (recalled > 0 && nowMillis - movedAtMillis > leaseMillis + STUCK_MARGIN_MILLIS) {
+            return new ShardProblem("Stuck", "an owner does not release its shards: its agent may not reach the nodes");
+        }
+        if (nextCount != count) {
+            return new ShardProblem("Resizing", "the count changes to " + nextCount + " once all shards are released");
+        }
+        if (owned == count) {
+            return null;
+        }
+        if (able == 0) {
+            return new ShardProblem("NoTakers", "no member that is ready and not drained asks for shards");
+        }
+        return takers.stream().anyMatch(taker -> taker.held() < taker.capacity())
+                ? new ShardProblem("Assigning", "shards are being assigned")
+                : new ShardProblem("AtCapacity", "all members have as many shards as they take: add members");
+    }
+}

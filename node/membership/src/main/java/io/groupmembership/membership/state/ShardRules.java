@@ -1,0 +1,135 @@
+package io.groupmembership.membership.state;
+
+import io.groupmembership.membership.state.MembershipState.Tables;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.Result.Refusal;
+import java.util.Optional;
+import io.groupmembership.membership.Member;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.state.MembershipState.Applying;
+/**
+ * How a command changes a group's shards.
+ *
+ * <p>The rule: only a free shard is granted, and always with a new token. A shard becomes free if its owner releases it
+ * with its present token, or is removed ({@link NextView#remove}). Who should get which shard is decided outside the
+ * log, so a wrong plan costs balance, but never gives a shard two owners.
+ */
+class ShardRules {
+    private static final Result DONE = new Result.Done();
+
+    private final Tables tables;
+
+    ShardRules(Tables tables) {
+        this.tables = tables;
+    }
+
+    Result put(Command.PutShards put, Applying applying) {
+        return resultIfUnchanged(put).orElseGet(() -> {
+            Optional<GroupState> group = tables.groups().getOrNew(put.group(), applying);
+            if (group.isEmpty()) {
+                return new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
+            }
+            tables.groups().enter(group.get(), applying);
+            group.get().shardsOrNew().setNextCount(put.count());
+            group.get().settleShards(applying);
+            return DONE;
+        });
+    }
+
+    Optional<Result> resultIfUnchanged(Command.PutShards put) {
+        long total = put.count();
+        int before = 0;
+        for (GroupState group : tables.groups().all()) {
+            ShardState shards = group.shards();
+            if (shards != null && group.key().equals(put.group())) {
+                before = shards.nextCount();
+            } else if (shards != null) {
+                total += Math.max(shards.count(), shards.nextCount());
+            }
+        }
+        if (put.count() > before && total > Limits.CLUSTER_SHARDS) {
+            return Optional.of(new Result.Refused(Refusal.TOO_MANY_SHARDS, Limits.CLUSTER_SHARDS));
+        }
+        return put.count() == before ? Optional.of(DONE) : Optional.empty();
+    }
+
+    Result move(Command.MoveShards command, Applying applying) {
+        GroupState group = tables.groups().get(command.group());
+        ShardState shards = group == null ? null : group.shards();
+        if (group == null || shards == null || shards.isResizing()) {
+            return DONE;
+        }
+        long token = nextToken();
+        for (Command.Move move : command.moves()) {
+            if (takes(group, shards, move.heir())) {
+                move.shards().stream()
+                        .filter(shard -> shard < shards.count())
+                        .forEach(shard -> move(shards, shard, move.heir(), token));
+            }
+        }
+        group.settleShards(applying);
+        return DONE;
+    }
+
+    /** A recalled shard may go back to its owner, but only by a release, because its agent may have retired it. */
+    void move(ShardState shards, int shard, long heir, long token) {
+        if (shards.owner(shard) == 0) {
+            if (shards.hasRoom(heir)) {
+                shards.grant(shard, heir, token);
+            }
+        } else if (shards.owner(shard) != heir || shards.heir(shard) != 0) {
+            shards.recall(shard, heir);
+        }
+    }
+
+    boolean takes(GroupState group, ShardState shards, long incarnation) {
+        return shards.capacity(incarnation) > 0
+                && group.members()
+                        .byIncarnation(incarnation)
+                        .filter(Member::mayGetShards)
+                        .isPresent();
+    }
+
+    /** From the counter of incarnations, so tokens also grow across counts, deletions and recoveries. */
+    long nextToken() {
+        return tables.numbers().nextIncarnation();
+    }
+
+    Result report(Command.ReportShards report, Applying applying) {
+        return refusalOf(report).orElseGet(() -> {
+            GroupState group = tables.groups().find(report.group()).orElseThrow();
+            ShardState shards = group.shardsOrNew();
+            shards.setCapacity(report.incarnation(), report.capacity());
+            long token = report.released().isEmpty() ? 0 : nextToken();
+            for (Grant grant : report.released()) {
+                if (isPresent(shards, grant) && shards.owner(grant.shard()) == report.incarnation()) {
+                    long heir = shards.heir(grant.shard());
+                    shards.free(grant.shard());
+                    if (!shards.isResizing() && takes(group, shards, heir)) {
+                        move(shards, grant.shard(), heir, token);
+                    }
+                }
+            }
+            group.settleShards(applying);
+            return DONE;
+        });
+    }
+
+    boolean isPresent(ShardState shards, Grant grant) {
+        return shards.isPresent(grant);
+    }
+
+    Optional<Result> refusalOf(Command.ReportShards report) {
+        Optional<Member> member =
+                tables.groups().find(report.group()).flatMap(group -> group.members().find(report.memberId()));
+        if (member.isEmpty()) {
+            return Optional.of(new Result.Refused(Refusal.NOT_A_MEMBER, 0));
+        }
+        if (member.get().incarnation() != report.incarnation()) {
+            return Optional.of(new Result.Refused(Refusal.OTHER_INCARNATION, member.get().incarnation()));
+        }
+        return member.get().hasLease() ? Optional.empty() : Optional.of(new Result.Refused(Refusal.NO_LEASE, 0));
+    }
+}

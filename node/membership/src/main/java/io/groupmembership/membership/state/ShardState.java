@@ -1,0 +1,243 @@
+package io.groupmembership.membership.state;
+
+import io.groupmembership.membership.wire.WireWriter;
+import io.groupmembership.membership.wire.WireReader;
+import java.util.TreeMap;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.protocol.lease.ShardList;
+import java.util.Set;
+import java.util.Objects;
+import io.groupmembership.membership.Member;
+import java.util.List;
+import io.groupmembership.protocol.Limits;
+import java.util.HashSet;
+import io.groupmembership.protocol.lease.Grant;
+import java.util.Comparator;
+import java.util.ArrayList;
+/**
+ * The shards of one group, and the members that take them. Members are named by incarnation, and 0 stands for none. Each
+ * owner's shards form a linked list, so that no change scans the table.
+ */
+final class ShardState {
+    private static final int END = -1;
+
+    /** A member that takes shards, or still has some. */
+    private static final class Taker {
+        private int capacity;
+        private int held;
+        private int first = END;
+    }
+
+    private final TreeMap<Long, Taker> takers = new TreeMap<>();
+    private long[] owners = {};
+    private long[] tokens = {};
+    private long[] heirs = {};
+    private int[] next = {};
+    private int[] previous = {};
+    private int nextCount;
+    private int owned;
+    private int withHeir;
+    private long movedAtMillis;
+
+    /** The members whose lists the present command has changed. */
+    private final Set<Long> changed = new HashSet<>();
+
+    int count() {
+        return owners.length;
+    }
+
+    int nextCount() {
+        return nextCount;
+    }
+
+    /** Another count maps keys to other shards, so all shards are recalled meanwhile, and none is granted. */
+    boolean isResizing() {
+        return nextCount != count();
+    }
+
+    boolean isBlank() {
+        return nextCount == 0 && takers.isEmpty();
+    }
+
+    long owner(int shard) {
+        return owners[shard];
+    }
+
+    long heir(int shard) {
+        return heirs[shard];
+    }
+
+    boolean isPresent(Grant grant) {
+        return grant.shard() < count() && owners[grant.shard()] != 0 && tokens[grant.shard()] == grant.token();
+    }
+
+    boolean hasRoom(long incarnation) {
+        Taker taker = takers.get(incarnation);
+        return taker != null && taker.held < taker.capacity;
+    }
+
+    int capacity(long incarnation) {
+        Taker taker = takers.get(incarnation);
+        return taker == null ? 0 : taker.capacity;
+    }
+
+    // ---- changes
+
+    void setNextCount(int count) {
+        nextCount = count;
+        changed.addAll(takers.keySet());
+    }
+
+    void setCapacity(long incarnation, int capacity) {
+        takers.computeIfAbsent(incarnation, _ -> new Taker()).capacity = capacity;
+        touch(incarnation);
+    }
+
+    /** The shard must be free, and the member a taker. */
+    void grant(int shard, long incarnation, long token) {
+        Taker taker = Objects.requireNonNull(takers.get(incarnation));
+        owners[shard] = incarnation;
+        tokens[shard] = token;
+        previous[shard] = END;
+        next[shard] = taker.first;
+        if (taker.first != END) {
+            previous[taker.first] = shard;
+        }
+        taker.first = shard;
+        taker.held++;
+        owned++;
+        changed.add(incarnation);
+    }
+
+    void recall(int shard, long heir) {
+        withHeir += heirs[shard] == 0 ? 1 : 0;
+        heirs[shard] = heir;
+        changed.add(owners[shard]);
+    }
+
+    void free(int shard) {
+        long owner = owners[shard];
+        Taker taker = Objects.requireNonNull(takers.get(owner));
+        if (previous[shard] == END) {
+            taker.first = next[shard];
+        } else {
+            next[previous[shard]] = next[shard];
+        }
+        if (next[shard] != END) {
+            previous[next[shard]] = previous[shard];
+        }
+        withHeir -= heirs[shard] == 0 ? 0 : 1;
+        owners[shard] = 0;
+        heirs[shard] = 0;
+        taker.held--;
+        owned--;
+        touch(owner);
+    }
+
+    /** Frees the shards of a member that has left. It grants none, because the same command may remove their heirs. */
+    void remove(long incarnation) {
+        Taker taker = takers.get(incarnation);
+        if (taker != null) {
+            setCapacity(incarnation, 0);
+            while (taker.first != END) {
+                free(taker.first);
+            }
+        }
+    }
+
+    private void touch(long incarnation) {
+        takers.computeIfPresent(incarnation, (_, taker) -> taker.capacity == 0 && taker.held == 0 ? null : taker);
+        changed.add(incarnation);
+    }
+
+    /** Call this at the end of a command. Returns the members whose lists have changed. */
+    Set<Long> settle(long atMillis) {
+        if (isResizing() && owned == 0) {
+            allocate(nextCount);
+            changed.addAll(takers.keySet());
+        }
+        movedAtMillis = changed.isEmpty() ? movedAtMillis : atMillis;
+        Set<Long> all = Set.copyOf(changed);
+        changed.clear();
+        return all;
+    }
+
+    private void allocate(int count) {
+        owners = new long[count];
+        tokens = new long[count];
+        heirs = new long[count];
+        next = new int[count];
+        previous = new int[count];
+    }
+
+    // ---- reading
+
+    ShardList listOf(long incarnation, long position) {
+        Taker taker = takers.getOrDefault(incarnation, new Taker());
+        List<Grant> kept = new ArrayList<>();
+        List<Grant> recalled = new ArrayList<>();
+        for (int shard = taker.first; shard != END; shard = next[shard]) {
+            (heirs[shard] != 0 || isResizing() ? recalled : kept).add(new Grant(shard, tokens[shard]));
+        }
+        kept.sort(Comparator.comparingInt(Grant::shard));
+        recalled.sort(Comparator.comparingInt(Grant::shard));
+        return new ShardList(position, count(), taker.capacity, kept, recalled);
+    }
+
+    ShardSummary summary(GroupState group) {
+        List<ShardSummary.Taker> all = new ArrayList<>(takers.size());
+        takers.forEach((incarnation, taker) -> {
+            Member member = group.members().byIncarnation(incarnation).orElseThrow();
+            all.add(new ShardSummary.Taker(member, member.mayGetShards() ? taker.capacity : 0, taker.held));
+        });
+        return new ShardSummary(
+                count(),
+                nextCount,
+                owned,
+                isResizing() ? owned : withHeir,
+                all,
+                movedAtMillis,
+                group.policy().slowest().leaseMillis());
+    }
+
+    ShardMap map(GroupState group) {
+        return new ShardMap(summary(group), owners.clone(), heirs.clone());
+    }
+
+    // ---- for the snapshot
+
+    void write(WireWriter out) {
+        out.putSize(count()).putSize(nextCount).putLong(movedAtMillis).putSize(takers.size());
+        takers.forEach((incarnation, taker) -> out.putLong(incarnation).putSize(taker.capacity));
+        for (int shard = 0; shard < count(); shard++) {
+            out.putBoolean(owners[shard] != 0);
+            if (owners[shard] != 0) {
+                out.putLong(owners[shard]).putLong(tokens[shard]).putLong(heirs[shard]);
+            }
+        }
+    }
+
+    static ShardState read(WireReader in) {
+        ShardState state = new ShardState();
+        state.allocate(in.getSize(Limits.SHARDS));
+        state.nextCount = in.getSize(Limits.SHARDS);
+        state.movedAtMillis = in.getLong();
+        for (int left = in.getSize(Limits.MAX_MEMBERS); left > 0; left--) {
+            Taker taker = new Taker();
+            state.takers.put(in.getLong(), taker);
+            taker.capacity = in.getSize(Limits.SHARDS);
+        }
+        for (int shard = 0; shard < state.count(); shard++) {
+            if (in.getBoolean()) {
+                state.grant(shard, in.getLong(), in.getLong());
+                long heir = in.getLong();
+                if (heir != 0) {
+                    state.recall(shard, heir);
+                }
+            }
+        }
+        state.changed.clear();
+        return state;
+    }
+}

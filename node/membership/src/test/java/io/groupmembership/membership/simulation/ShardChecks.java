@@ -1,0 +1,102 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.membership.Member;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.protocol.lease.Grant;
+/** What holds for shards, as applications see it. */
+final class ShardChecks {
+    private record Shard(GroupKey group, int number) {}
+
+    private record Term(long token, ShardWorker worker, int life) {}
+
+    private final Simulation simulation;
+    private final Map<Shard, Term> latest = new HashMap<>();
+    private int handovers;
+
+    ShardChecks(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** How often work on a shard began with a new token. */
+    int handovers() {
+        return handovers;
+    }
+
+    private List<ShardAgent> agentsOf(GroupKey group) {
+        return simulation.agents().stream()
+                .filter(agent -> agent.group.equals(group))
+                .flatMap(agent -> agent.shards.stream())
+                .toList();
+    }
+
+    /** One owner for each key, and growing tokens. Under another count, any two shards may share keys. */
+    void begins(ShardWorker worker, Grant grant, int count) {
+        GroupKey group = worker.shards.agent.group;
+        for (ShardAgent agent : agentsOf(group)) {
+            for (ShardWorker rival : agent.workers) {
+                rival.work.forEach((other, work) -> {
+                    boolean overlaps = other.shard() == grant.shard() || work.count() != count;
+                    if (overlaps && rival.isWorking(work) && !(rival == worker && other.equals(grant))) {
+                        throw new Violation("two owners: " + worker.name() + " begins " + grant + " of " + count
+                                + ", and " + rival.name() + " works on " + other + " of " + work.count());
+                    }
+                });
+            }
+        }
+        Term term = new Term(grant.token(), worker, worker.life());
+        Term before = latest.put(new Shard(group, grant.shard()), term);
+        if (before == null || term.token > before.token) {
+            handovers++;
+            simulation.world.tell(() -> worker.name() + " begins " + grant + " of " + count);
+        } else if (!term.equals(before)) {
+            throw new Violation("tokens: " + worker.name() + " begins " + grant + ", after " + before.worker.name()
+                    + " with " + before.token);
+        }
+    }
+
+    /** At the end, the shards are spread evenly over the members that can take them, and all are being worked on. */
+    void complete(MembershipState state, GroupKey group) {
+        ShardSummary summary = state.shardSummary(group).orElse(ShardSummary.NONE);
+        int working = 0;
+        int room = 0;
+        int most = 0;
+        int leastWithRoom = Integer.MAX_VALUE;
+        for (ShardAgent agent : agentsOf(group)) {
+            int shards = agent.workers.stream()
+                    .mapToInt(worker -> (int)
+                            worker.work.values().stream().filter(worker::isWorking).count())
+                    .sum();
+            working += shards;
+            if (takes(agent, state)) {
+                int capacity = agent.workers.getFirst().capacity;
+                room += capacity;
+                most = Math.max(most, shards);
+                leastWithRoom = shards < capacity ? Math.min(leastWithRoom, shards) : leastWithRoom;
+            } else if (shards > 0) {
+                most = Integer.MAX_VALUE;
+            }
+        }
+        if (summary.count() != summary.nextCount() || working < Math.min(room, summary.count())) {
+            throw new Violation("no owner: " + working + " of " + summary.nextCount() + " shards of " + group.name()
+                    + " are being worked on");
+        }
+        if (most - leastWithRoom > 1) {
+            throw new Violation("balance: members of " + group.name() + " have " + leastWithRoom + " to " + most);
+        }
+    }
+
+    private static boolean takes(ShardAgent shards, MembershipState state) {
+        return shards.agent.believes()
+                && shards.workers.stream().anyMatch(worker -> worker.alive)
+                && shards.agent
+                        .memberIn(state)
+                        .map(Member::orUsual)
+                        .filter(own -> !own.drained() && !own.unready())
+                        .isPresent();
+    }
+}

@@ -1,0 +1,55 @@
+package io.groupmembership.membership.simulation;
+
+import java.util.SplittableRandom;
+import java.util.List;
+import java.util.function.Consumer;
+import io.groupmembership.membership.Command;
+/** What happens to shards and their workers. */
+final class ShardFaults extends Faults {
+    private static final int MAX_COUNT = 14;
+
+    ShardFaults(Simulation simulation, SplittableRandom random) {
+        super(simulation, random);
+    }
+
+    void resize() {
+        int count = chance(0.05) ? 0 : 1 + oneOf(MAX_COUNT);
+        world.tell(() -> "the count of shards is set to " + count);
+        admin(new Command.PutShards(PAYMENTS, count));
+    }
+
+    /** As from a planner that is out of date, or wrong. */
+    void moveAnyhow() {
+        anyMember(heir -> admin(new Command.MoveShards(
+                PAYMENTS,
+                List.of(new Command.Move(heir.heartbeat.incarnation(), List.of(oneOf(MAX_COUNT), oneOf(3)))))));
+    }
+
+    private void aWorker(Consumer<ShardWorker.Reader> what) {
+        anyMember(client -> ((LeadAgent) client).shards.ifPresent(agent -> {
+            if (agent.workers.get(oneOf(agent.workers.size())) instanceof ShardWorker.Reader reader && reader.runs()) {
+                what.accept(reader);
+            }
+        }));
+    }
+
+    void pauseWorker() {
+        aWorker(worker -> pause(worker, false, mostly(200 * World.MILLI, 15 * World.SECOND)));
+    }
+
+    void restartWorker() {
+        aWorker(worker -> {
+            world.tell(() -> worker.name() + " ends");
+            if (chance(0.5)) {
+                worker.close();
+            } else {
+                worker.die();
+            }
+            world.after(mostly(World.MILLI, 4 * World.SECOND), () -> {
+                if (!worker.shards.agent.left) {
+                    worker.start();
+                }
+            });
+        });
+    }
+}

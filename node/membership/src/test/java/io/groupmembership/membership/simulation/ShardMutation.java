@@ -1,0 +1,100 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.membership.state.ShardMistake;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.protocol.lease.Ownership;
+import java.util.function.LongFunction;
+import java.util.List;
+/**
+ * One rule about shards, broken in one way.
+ *
+ * @param property the beginning of the violation that it must cause
+ */
+record ShardMutation(String name, String property, Parts parts) {
+    private static final String TWO_OWNERS = "two owners";
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    static List<ShardMutation> all() {
+        return List.of(
+                inTheLog(ShardMistake.MOVE_TAKES_AN_OWNED_SHARD, TWO_OWNERS),
+                inTheLog(ShardMistake.RELEASE_IGNORES_THE_TOKEN, TWO_OWNERS),
+                inTheLog(ShardMistake.COUNT_CHANGES_AT_ONCE, TWO_OWNERS),
+                inTheLog(ShardMistake.TOKEN_IS_NOT_NEW, "tokens"),
+                inTheAgent("a release does not wait for the promise", now -> new Ownership(now) {
+                    @Override
+                    protected long holdEndNanos(long promiseEndsNanos) {
+                        return now;
+                    }
+                }),
+                inTheAgent("any acknowledgement counts", now -> new Ownership(now) {
+                    @Override
+                    protected boolean covers(long done, long holdVersion) {
+                        return done != 0;
+                    }
+                }),
+                inTheAgent("an old list counts", now -> new Ownership(now) {
+                    @Override
+                    protected boolean isNewer(ShardList other) {
+                        return true;
+                    }
+                }),
+                inTheAgent("all readers get the shards", now -> new Ownership(now) {
+                    @Override
+                    protected boolean isReader(String name) {
+                        return true;
+                    }
+                }),
+                inTheAgent("the promise to a command runs out", now -> new Ownership(now) {
+                    @Override
+                    protected long commandPromiseNanos() {
+                        return World.SECOND;
+                    }
+                }),
+                new ShardMutation("a goodbye does not wait", TWO_OWNERS, new Parts() {
+                    @Override
+                    boolean goodbyeWaitsForShards() {
+                        return false;
+                    }
+                }),
+                new ShardMutation("a restored cluster does not wait", TWO_OWNERS, new Parts() {
+                    @Override
+                    boolean waitsForEarlierLeases() {
+                        return false;
+                    }
+                }),
+                new ShardMutation("a spare stays a spare", "balance", new Parts() {
+                    @Override
+                    ShardPlanner shardPlanner() {
+                        return new ShardPlanner() {
+                            @Override
+                            public boolean isDue(long nowNanos) {
+                                return false;
+                            }
+                        };
+                    }
+                }));
+    }
+
+    private static ShardMutation inTheLog(ShardMistake mistake, String property) {
+        return new ShardMutation(mistake.name(), property, new Parts() {
+            @Override
+            public ShardMistake shardMistake() {
+                return mistake;
+            }
+        });
+    }
+
+    private static ShardMutation inTheAgent(String name, LongFunction<Ownership> broken) {
+        return new ShardMutation(name, TWO_OWNERS, new Parts() {
+            @Override
+            Ownership ownership(long nowNanos) {
+                return broken.apply(nowNanos);
+            }
+        });
+    }
+}

@@ -1,0 +1,39 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.List;
+import java.time.Duration;
+/** No shard has two owners, tokens grow, and in the end all shards are spread evenly. */
+class ShardSimulationTest {
+    private static final int SEEDS = 300;
+
+    @Test
+    void nothingBreaksInThreeHundredSeeds() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofShards));
+
+        assertThat(tally.violations())
+                .as("./gm simulate --only shards --seed tells the story of one")
+                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
+                .isEmpty();
+        assertThat(tally.handovers()).isGreaterThan(20L * SEEDS);
+    }
+
+    static List<ShardMutation> mutations() {
+        return ShardMutation.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    @Tag("slow")
+    void aBrokenRuleViolatesItsProperty(ShardMutation mutation) {
+        assertThat(Plan.seeds(0, 2 * SEEDS)
+                        .mapToObj(seed -> Simulation.run(Plan.ofShards(seed), mutation.parts()))
+                        .flatMap(outcome -> outcome.violation().stream())
+                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+                .isTrue();
+    }
+}

@@ -1,0 +1,52 @@
+package io.groupmembership.membership.state;
+
+import io.groupmembership.membership.state.MembershipState.Tables;
+import io.groupmembership.membership.Result;
+import java.util.stream.IntStream;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.state.MembershipState.Applying;
+/** The rules for shards in the log, each broken in one way. */
+public enum ShardMistake {
+    NONE,
+    MOVE_TAKES_AN_OWNED_SHARD,
+    RELEASE_IGNORES_THE_TOKEN,
+    TOKEN_IS_NOT_NEW,
+    COUNT_CHANGES_AT_ONCE;
+
+    ShardRules rules(Tables tables) {
+        return new ShardRules(tables) {
+            @Override
+            void move(ShardState shards, int shard, long heir, long token) {
+                if (ShardMistake.this == MOVE_TAKES_AN_OWNED_SHARD && shards.owner(shard) != 0) {
+                    shards.free(shard);
+                }
+                super.move(shards, shard, heir, token);
+            }
+
+            @Override
+            boolean isPresent(ShardState shards, Grant grant) {
+                return ShardMistake.this == RELEASE_IGNORES_THE_TOKEN
+                        ? grant.shard() < shards.count()
+                        : super.isPresent(shards, grant);
+            }
+
+            @Override
+            long nextToken() {
+                return ShardMistake.this == TOKEN_IS_NOT_NEW ? tables.numbers().lastIncarnation() : super.nextToken();
+            }
+
+            @Override
+            Result put(Command.PutShards put, Applying applying) {
+                ShardState shards =
+                        tables.groups().find(put.group()).map(GroupState::shards).orElse(null);
+                if (ShardMistake.this == COUNT_CHANGES_AT_ONCE && shards != null && shards.count() != put.count()) {
+                    IntStream.range(0, shards.count())
+                            .filter(shard -> shards.owner(shard) != 0)
+                            .forEach(shards::free);
+                }
+                return super.put(put, applying);
+            }
+        };
+    }
+}
