@@ -16,8 +16,8 @@ import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainText;
-import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.clock.ThisMachine;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.annotation.Priority;
@@ -95,7 +95,7 @@ public class NodeProcess {
                         timing.nodeLeaseMillis()));
         String nodeId = identity.self().nodeId();
         LeaderLoop leading = new LeaderLoop(raft, self(), timing, CLOCK::nanos);
-        long bootId = Machine.ofThisProcess(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
+        long bootId = ThisMachine.named(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
         PeerMessenger talking = new PeerMessenger(nodeId, bootId, timing, raft, leading, missed);
         leaderDuty = leading;
         talk = talking;

@@ -1,11 +1,7 @@
 package io.groupmembership.protocol;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells processes that fail together from those that don't. Two machines rarely have the same label, and then a member
@@ -23,18 +19,6 @@ public record Machine(int label) {
     static final int MASK = (1 << BITS) - 1;
 
     private static final int SHIFT = Long.SIZE - BITS;
-
-    /** @param name null or empty for the running Linux kernel, which its containers share */
-    public static Machine ofThisProcess(@Nullable String name) {
-        try {
-            return named(
-                    name == null || name.isEmpty()
-                            ? Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
-                            : name);
-        } catch (IOException e) {
-            return UNKNOWN;
-        }
-    }
 
     public static Machine named(String name) {
         CRC32C hash = new CRC32C();

@@ -2,6 +2,7 @@ package io.groupmembership.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.clock.ThisMachine;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class AgentInstanceTest {
 
     @Test
     void bootIdsOfOneMachineDifferAndNameIt() {
-        Machine machine = Machine.ofThisProcess("rack-7");
+        Machine machine = ThisMachine.named("rack-7");
 
         assertThat(machine.bootId(-1)).isNotEqualTo(machine.bootId(1L << 40));
         assertThat(Machine.ofBootId(machine.bootId(-1))).isEqualTo(machine).isNotEqualTo(Machine.named("rack-8"));

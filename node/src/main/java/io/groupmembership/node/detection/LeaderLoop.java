@@ -1,6 +1,5 @@
 package io.groupmembership.node.detection;
 
-import io.groupmembership.membership.detection.SettlingNodes;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
@@ -11,6 +10,7 @@ import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.RemovalBatcher;
 import io.groupmembership.membership.detection.SeatVotes;
+import io.groupmembership.membership.detection.SettlingNodes;
 import io.groupmembership.membership.format.RemoveCommands;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.KeptMembers;

@@ -1,10 +1,10 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.crds.GroupSpec;
-import java.util.function.Function;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Provides what a decision needs to know about the Kubernetes cluster, usually without asking the API server. */
 public interface ClusterDirectory {
@@ -14,7 +14,8 @@ public interface ClusterDirectory {
          * @param clusters of all namespaces
          * @param groups finds the spec of a group in the namespace; an empty spec if it has no object
          */
-        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, GroupSpec> groups) implements Reading {
+        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, GroupSpec> groups)
+                implements Reading {
             public Known {
                 clusters = List.copyOf(clusters);
             }

@@ -1,14 +1,14 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.operator.informer.SlimInformer;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.groupmembership.crds.GroupSpec;
-import io.groupmembership.crds.Group;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +47,8 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
         this.namespaces = client.namespaces()
                 .runnableInformer(0)
                 .exceptionHandler((started, failure) -> triesAgain("Namespaces", failure));
-        this.groups =
-                new SlimInformer<>(watched.select(client.resources(Group.class), all -> all), GroupInfo::of, Group::new);
+        this.groups = new SlimInformer<>(
+                watched.select(client.resources(Group.class), all -> all), GroupInfo::of, Group::new);
     }
 
     /** Starts to list and watch, and returns at once. Retries failed lists. */
@@ -70,7 +70,9 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
                         clusters.stream()
                                 .flatMap(informer -> informer.getStore().list().stream())
                                 .toList(),
-                        group -> groups.get(namespace, group).map(GroupInfo::spec).orElse(GroupSpec.EMPTY)))
+                        group -> groups.get(namespace, group)
+                                .map(GroupInfo::spec)
+                                .orElse(GroupSpec.EMPTY)))
                 .orElseGet(() -> new Reading.Unknown("can't read namespace " + namespace));
     }
 

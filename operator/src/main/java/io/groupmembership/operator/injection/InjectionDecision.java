@@ -1,10 +1,10 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.crds.Heartbeat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.crds.Heartbeat;
 import io.groupmembership.crds.SidecarTemplate;
 import io.groupmembership.crds.SidecarTemplate.Startup;
 import io.groupmembership.operator.kubernetes.ClusterKey;

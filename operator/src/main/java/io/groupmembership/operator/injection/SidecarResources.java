@@ -1,10 +1,10 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.crds.Heartbeat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.groupmembership.crds.Heartbeat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

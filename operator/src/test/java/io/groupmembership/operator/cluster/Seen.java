@@ -311,8 +311,8 @@ final class Seen {
                 "demo",
                 peer(peer),
                 new RaftState.Contents(2, 14, 5),
- null,
- settling);
+                null,
+                settling);
     }
 
     static RaftState.Peer peer(String peer) {

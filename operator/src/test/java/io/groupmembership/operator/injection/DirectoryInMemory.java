@@ -1,7 +1,7 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupSpec;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import java.util.List;

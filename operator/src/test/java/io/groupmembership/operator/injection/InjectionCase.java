@@ -1,6 +1,5 @@
 package io.groupmembership.operator.injection;
 
-import io.groupmembership.crds.GroupSpec;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.clock.ThisMachine;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.sidecar.cluster.NodeList;
 import java.time.Duration;
@@ -67,7 +68,7 @@ public final class Membership {
     private final RandomGenerator random;
     private final Heartbeats heartbeats;
     private final boolean waitsWhenReplaced;
-    private final Machine machine = Machine.ofThisProcess(System.getenv("GM_MACHINE"));
+    private final Machine machine = ThisMachine.named(System.getenv("GM_MACHINE"));
     private volatile UUID instance = newInstance();
     private long highestHeld;
     private boolean member;

@@ -1,8 +1,8 @@
 package io.groupmembership.protocol.api;
 
 import io.groupmembership.protocol.cluster.PeerId;
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

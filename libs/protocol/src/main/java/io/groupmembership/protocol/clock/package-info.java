@@ -1,4 +1,4 @@
-/** The clock that leases are measured with. */
+/** The clock that leases are measured with, and the machine that it belongs to. */
 @NullMarked
 package io.groupmembership.protocol.clock;
 

@@ -73,8 +73,8 @@ final class LastingFaults {
                 .filter(member -> member.spec().instance().orElseThrow().equals(client.instance))
                 .isPresent();
         if (in) {
-            throw new Violation(
-                    "completeness: " + client.name() + " has been dead for " + longestSeconds() + " s, and is still in");
+            throw new Violation("completeness: " + client.name() + " has been dead for " + longestSeconds()
+                    + " s, and is still in");
         }
     }
 }

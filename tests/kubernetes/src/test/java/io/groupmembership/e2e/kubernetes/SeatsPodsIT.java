@@ -38,7 +38,11 @@ class SeatsPodsIT {
                 """.formatted(group, intervalMillis, misses));
         namespace.await(
                 "the group has three seats",
-                () -> namespace.get("demo", "/v1/namespaces/seats/groups/" + group + "/policy").path("seats").asInt() == 3);
+                () -> namespace
+                                .get("demo", "/v1/namespaces/seats/groups/" + group + "/policy")
+                                .path("seats")
+                                .asInt()
+                        == 3);
         String ports = "ports: [{containerPort: 8080}]";
         namespace.apply(Manifests.deployment(group, group, 2)
                 .replace(ports, ports + "\n          resources: {requests: {cpu: 1m}, limits: {cpu: 100m}}"));
@@ -54,16 +58,19 @@ class SeatsPodsIT {
     void aFrozenLeaderIsReplacedAndSidecarsGetMoreCpu() {
         assertThat(twoPods("quick", 100, 4))
                 .extracting(pod -> pod.getSpec().getInitContainers().getFirst().getResources())
-                .extracting(resources -> resources.getRequests().get("cpu") + " to " + resources.getLimits().get("cpu"))
+                .extracting(resources -> resources.getRequests().get("cpu") + " to "
+                        + resources.getLimits().get("cpu"))
                 .containsOnly("50m to 500m");
         String frozen = leader("quick");
 
         namespace.signal(frozen, SIDECAR, "SIGSTOP");
-        namespace.await("the other pod leads", () -> !List.of("", "null", frozen).contains(leader("quick")));
+        namespace.await(
+                "the other pod leads", () -> !List.of("", "null", frozen).contains(leader("quick")));
         namespace.signal(frozen, SIDECAR, "SIGCONT");
 
         namespace.await(
-                "it knows", () -> namespace.kubectl("logs", frozen, "-c", SIDECAR).contains("fenced"));
+                "it knows",
+                () -> namespace.kubectl("logs", frozen, "-c", SIDECAR).contains("fenced"));
         namespace.kubectl("delete", "deployment/quick", "--wait=false");
     }
 
@@ -73,9 +80,16 @@ class SeatsPodsIT {
         List<Pod> pods = twoPods("steady", 600, 6);
 
         namespace.kubectl(
-                "patch", "gmc/demo", "--type=merge", "-p", "{\"spec\":{\"env\":[{\"name\":\"ROLL\",\"value\":\"1\"}]}}");
+                "patch",
+                "gmc/demo",
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"env\":[{\"name\":\"ROLL\",\"value\":\"1\"}]}}");
         namespace.kubectl(
-                "wait", "gmc/demo", "--for=jsonpath={.status.conditions[?(@.type==\"Ready\")].reason}=SeatsMoving", Namespace.TIMEOUT);
+                "wait",
+                "gmc/demo",
+                "--for=jsonpath={.status.conditions[?(@.type==\"Ready\")].reason}=SeatsMoving",
+                Namespace.TIMEOUT);
         namespace.awaitReady("demo", 3);
 
         for (Pod pod : pods) {

@@ -94,7 +94,9 @@ class SeatsIT {
             assertThat(settlingNodes()).contains(victim);
             cluster.restart(victim);
             awaitSeats(victim, 2);
-            await("the seats settle").atMost(Nodes.LIMIT).until(() -> settlingNodes().isEmpty());
+            await("the seats settle")
+                    .atMost(Nodes.LIMIT)
+                    .until(() -> settlingNodes().isEmpty());
         }
         group.withPolicy(Group.PATIENT);
         await().during(Duration.ofSeconds(4))
