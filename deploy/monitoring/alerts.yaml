@@ -128,6 +128,14 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} gets heartbeats that are sealed with another secret'
           runbook: docs/alerts.md#groupmembershipforgedheartbeats
 
+      - alert: GroupMembershipShardsUnowned
+        expr: max by (gm_cluster, group, reason) (gm_shards_problem) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }}: shards of {{ $labels.group }} have no owner, or do not move ({{ $labels.reason }})'
+          runbook: docs/alerts.md#groupmembershipshardsunowned
+
       - alert: GroupMembershipOperatorNoLeader
         expr: |
           (

@@ -22,6 +22,8 @@ export class GroupsPanel {
   /** @type {string | null} */
   #chosen = null;
   #now = 0;
+  /** @type {Map<string, import('./live.js').Shards>} */
+  #shards = new Map();
   /** @type {string | null} */
   #unknown = null;
 
@@ -46,13 +48,15 @@ export class GroupsPanel {
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {Map<string, number>} silent how many members of each group miss heartbeats
+   * @param {Map<string, import('./live.js').Shards>} shards
    * @param {string | null} chosen
    * @param {number} now
    * @param {string | null} unknown why the groups are not known, if they are not
    */
-  show(cluster, silent, chosen, now, unknown) {
+  show(cluster, silent, shards, chosen, now, unknown) {
     this.#unknown = unknown;
     this.#chosen = chosen;
+    this.#shards = shards;
     this.#now = now;
     const past = cluster.past(now);
     const groups = [...cluster.groups.values()].map((group) => ({
@@ -82,14 +86,25 @@ export class GroupsPanel {
   #label(group) {
     const { hourAgo, crashed } = group.past;
     const before = hourAgo === null ? '' : `, ${number(hourAgo)} an hour ago`;
-    return `${group.key}: ${count(group.size, 'member')}${before}, ${number(crashed)} crashed, led by ${group.leader ?? 'nobody'}`;
+    const shards = this.#shards.get(group.key);
+    const owned = shards ? `, ${number(shards.owned)} of ${count(shards.count, 'shard')} owned` : '';
+    return `${group.key}: ${count(group.size, 'member')}${before}, ${number(crashed)} crashed, led by ${group.leader ?? 'nobody'}${owned}`;
+  }
+
+  /** @param {ShownGroup} group */
+  #shardsText(group) {
+    const shards = this.#shards.get(group.key);
+    return shards
+      ? html` <span class="shards" data-alarming=${shards.problem !== undefined} title=${shards.problem?.detail ?? 'every shard has an owner'}
+          >${number(shards.owned)}/${number(shards.count)} shards</span>`
+      : '';
   }
 
   /** @param {ShownGroup} group */
   #row(group) {
     const { hourAgo, crashed, leaderSince, leaderBefore } = group.past;
     const leads = leaderSince !== null ? duration(this.#now - leaderSince) : `> ${duration(this.#now - (leaderBefore ?? this.#now))}`;
-    return html`<span class="name">${group.key}</span
+    return html`<span class="name">${group.key}${this.#shardsText(group)}</span
       ><span class="number strong">${number(group.size)}</span
       ><span class="number">${hourAgo === null ? '–' : number(hourAgo)}</span
       ><span class="number" data-alarming=${crashed > 0}>${number(crashed)}</span

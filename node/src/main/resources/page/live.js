@@ -5,6 +5,8 @@ import { groupKey } from './cluster.js';
 import { events } from './events.js';
 
 const POLL_MILLIS = 2000;
+const SHARDS_MILLIS = 2000;
+const NO_SHARDS_MILLIS = 15_000;
 const HIDDEN_POLL_MILLIS = 15_000;
 const FIRST_PAUSE_MILLIS = 500;
 const LONGEST_PAUSE_MILLIS = 8000;
@@ -16,6 +18,7 @@ const LONGEST_PAUSE_MILLIS = 8000;
  */
 
 /**
+ * @typedef {{ count: number, owned: number, problem?: { detail: string } }} Shards
  * @typedef {{ nodeId: string, role: string, term: number, leader: string | null, commitIndex: number,
  *   peers: { peerId: string }[], silentPeers: string[], clusterName?: string,
  *   contents?: { groups: number } }} Raft
@@ -44,6 +47,9 @@ export class Live {
   /** @type {Error | null} why there is no stream */
   streamProblem = null;
   isStreaming = false;
+  /** @type {Map<string, Shards>} by the key of the group */
+  shards = new Map();
+  #shardsAt = 0;
   /** @type {string | null} the position in the log that the stream has reached */
   position = null;
   /** When the node last sent anything, by this machine's clock. */
@@ -142,9 +148,24 @@ export class Live {
       if (this.raft.value && this.raft.value.commitIndex !== commitIndex) this.#agreedAt = Date.now();
       this.stalledMillis = Date.now() - this.#agreedAt;
       await this.#dropDeletedGroups();
+      await this.#readShards();
       this.changed();
       if (this.unauthenticated) return;
       await untilNextPoll();
+    }
+  }
+
+  /** The stream has no events for shards. The list of groups can be long, so it is read rarely unless some have shards. */
+  async #readShards() {
+    if (!this.isStreaming || Date.now() - this.#shardsAt < (this.shards.size > 0 ? SHARDS_MILLIS : NO_SHARDS_MILLIS)) return;
+    this.#shardsAt = Date.now();
+    try {
+      /** @type {{ groups: { namespace: string, group: string, shards?: Shards }[] }} */
+      const { groups } = await get('v1/groups?consistency=stale');
+      this.shards = new Map(groups.flatMap((group) => (group.shards ? [[groupKey(group), group.shards]] : [])));
+    } catch (problem) {
+      this.shards = new Map();
+      console.warn('shards are unknown:', problem);
     }
   }
 

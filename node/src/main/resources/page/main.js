@@ -65,7 +65,7 @@ function drawNow() {
   showVerdict(answer, live.raft.value?.clusterName ?? '');
   showFreshness(live, chosen === null ? undefined : cluster.groups.get(chosen), now);
   changes.show(cluster.changes, chosen, clusterNow, unknown);
-  groups.show(cluster, missingByGroup, chosen, clusterNow, unknown);
+  groups.show(cluster, missingByGroup, live.shards, chosen, clusterNow, unknown);
   silent.show(missing, missingTotal, live.silent.problem, chosen, decides);
   members.offerNodes(answer.nodes.map((node) => node.nodeId));
   members.show(cluster, new Set(missing.map((member) => member.incarnation)), chosen, unknown);

@@ -282,3 +282,20 @@ tests:
             exp_annotations:
               summary: 'The operator of group membership keeps failing to look after a cluster'
               runbook: docs/alerts.md#groupmembershipoperatorfails
+
+  # a: for good; b: during a handover
+  - name: shards without an owner
+    interval: 1m
+    input_series:
+      - {series: 'gm_shards_problem{gm_cluster="c", pod="c-0", group="n/a", reason="NoTakers"}', values: '1x9'}
+      - {series: 'gm_shards_problem{gm_cluster="c", pod="c-1", group="n/a", reason="NoTakers"}', values: '1x9'}
+      - {series: 'gm_shards_problem{gm_cluster="c", pod="c-0", group="n/b", reason="Assigning"}', values: '1 stale'}
+    alert_rule_test:
+      - {alertname: GroupMembershipShardsUnowned, eval_time: 1m}
+      - alertname: GroupMembershipShardsUnowned
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, gm_cluster: c, group: n/a, reason: NoTakers}
+            exp_annotations:
+              summary: 'Group membership c: shards of n/a have no owner, or do not move (NoTakers)'
+              runbook: docs/alerts.md#groupmembershipshardsunowned

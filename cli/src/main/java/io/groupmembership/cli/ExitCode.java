@@ -18,7 +18,7 @@ public final class ExitCode {
     /** No node answers, there is no majority, or the nodes are overloaded. */
     public static final int UNAVAILABLE = 5;
 
-    /** The token of --if-leader does not lead its group. Unlike a conflict, trying again does not help. */
+    /** The token of --if-leader or --if-owner is not valid. Unlike a conflict, trying again does not help. */
     public static final int NOT_LEADER = 6;
 
     private ExitCode() {}

@@ -1,5 +1,6 @@
 package io.groupmembership.cli;
 
+import io.groupmembership.cli.groups.ShardsCommand;
 import io.groupmembership.cli.backup.BackupCommand;
 import io.groupmembership.cli.backup.RestoreCommand;
 import io.groupmembership.cli.certs.CertsCommand;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  0 done   1 refused or failed   2 wrong usage   3 not found   4 conflict",
             "  5 no node reachable, no majority, or overloaded",
-            "  6 the token of --if-leader does not lead its group"
+            "  6 the token of --if-leader or --if-owner is not valid"
         })
 public final class GmCommand implements Callable<Integer> {
     @Spec
@@ -113,6 +114,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("explain", () -> new ExplainCommand(invocation));
         commands.put("history", () -> new HistoryCommand(invocation));
         commands.put("policy", () -> new PolicyCommand(invocation));
+        commands.put("shards", () -> new ShardsCommand(invocation));
         commands.put("kv", () -> KvCommand.commandLine(invocation));
         commands.put("certs", () -> CertsCommand.commandLine(invocation));
         commands.put("backup", () -> new BackupCommand(invocation));

@@ -30,6 +30,7 @@ final class HelpExamples {
             Map.entry("nodes replace", "node-2 --at 10.0.0.2:7740 --admin 10.0.0.1:7740"),
             Map.entry("explain", "payments worker-1"),
             Map.entry("history", "payments"),
+            Map.entry("shards", "crawlers --count 256"),
             Map.entry("policy", "payments --interval 2s --misses 4"),
             Map.entry("kv put", "greeting hello"),
             Map.entry("kv get", "greeting"),

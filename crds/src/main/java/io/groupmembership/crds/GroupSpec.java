@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxMembers how many members the group may have; defaults to the limit of the nodes
  * @param service the name of a Service, without a selector, whose endpoints are the group's members
  * @param leaderService the name of another such Service, whose only endpoint is the group's leader
+ * @param shards if absent, the group's shards stay as they are
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -19,27 +20,42 @@ public record GroupSpec(
         @Nullable Heartbeat heartbeat,
         @Nullable Integer maxMembers,
         @Nullable String service,
-        @Nullable String leaderService) {
+        @Nullable String leaderService,
+        @Nullable ShardsSpec shards) {
     public static final GroupSpec EMPTY = new GroupSpec(null, null, null, null, null);
 
+    /** Without shards. */
+    public GroupSpec(
+            @Nullable ClusterRef clusterRef,
+            @Nullable Heartbeat heartbeat,
+            @Nullable Integer maxMembers,
+            @Nullable String service,
+            @Nullable String leaderService) {
+        this(clusterRef, heartbeat, maxMembers, service, leaderService, null);
+    }
+
+    public GroupSpec withShards(@Nullable ShardsSpec value) {
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value);
+    }
+
     public GroupSpec withClusterRef(@Nullable ClusterRef value) {
-        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService);
+        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards);
     }
 
     public GroupSpec withHeartbeat(@Nullable Heartbeat value) {
-        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService);
+        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards);
     }
 
     public GroupSpec withMaxMembers(@Nullable Integer value) {
-        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService);
+        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards);
     }
 
     public GroupSpec withService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards);
     }
 
     public GroupSpec withLeaderService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards);
     }
 
     /** The heartbeat of this group, with missing values from its cluster. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the memberId of the group's leader; absent if it has none
  * @param memberIds the ids of the first {@value #MAX_MEMBER_IDS} members, in join order
  * @param changedAt when the view changed
+ * @param shards absent unless the spec has shards
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -32,7 +33,9 @@ public record GroupStatus(
         @Nullable String leader,
         List<String> memberIds,
 
-        @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant changedAt) {
+        @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant changedAt,
+
+ @Nullable ShardsStatus shards) {
     /** Condition: the group's cluster is known, allows its namespace, and manages the group as its spec requests. */
     public static final String READY = "Ready";
 
@@ -44,6 +47,9 @@ public record GroupStatus(
 
     /** Condition: the only endpoint of the spec's Service for the leader is the leader, and it can get traffic. */
     public static final String LEADER_SERVICE_BOUND = "LeaderServiceBound";
+
+    /** Condition: every shard of the spec has an owner. */
+    public static final String SHARDS_OWNED = "ShardsOwned";
 
     public static final int MAX_MEMBER_IDS = 100;
     public static final GroupStatus EMPTY = builder().build();
@@ -57,6 +63,20 @@ public record GroupStatus(
             @Nullable String leader,
             @Nullable List<String> memberIds,
             @Nullable Instant changedAt) {
+        this(observedGeneration, conditions, cluster, view, members, leader, memberIds, changedAt, null);
+    }
+
+    public GroupStatus(
+            @Nullable Long observedGeneration,
+            @Nullable List<Condition> conditions,
+            @Nullable String cluster,
+            @Nullable Long view,
+            @Nullable Integer members,
+            @Nullable String leader,
+            @Nullable List<String> memberIds,
+            @Nullable Instant changedAt,
+            @Nullable ShardsStatus shards) {
+        this.shards = shards;
         this.observedGeneration = observedGeneration;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.cluster = cluster;
@@ -78,6 +98,7 @@ public record GroupStatus(
         builder.leader = leader;
         builder.memberIds = memberIds;
         builder.changedAt = changedAt;
+        builder.shards = shards;
         return builder;
     }
 
@@ -95,6 +116,7 @@ public record GroupStatus(
         private @Nullable String leader;
         private List<String> memberIds = List.of();
         private @Nullable Instant changedAt;
+        private @Nullable ShardsStatus shards;
 
         private Builder() {}
 
@@ -138,9 +160,14 @@ public record GroupStatus(
             return this;
         }
 
+        public Builder shards(@Nullable ShardsStatus value) {
+            shards = value;
+            return this;
+        }
+
         public GroupStatus build() {
             return new GroupStatus(
-                    observedGeneration, conditions, cluster, view, members, leader, memberIds, changedAt);
+                    observedGeneration, conditions, cluster, view, members, leader, memberIds, changedAt, shards);
         }
     }
 }

@@ -38,6 +38,10 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Shards
+          type: string
+          description: How many shards have an owner, of how many
+          jsonPath: .status.shards.summary
         - name: Cluster
           type: string
           description: The cluster that the group belongs to
@@ -133,6 +137,17 @@ spec:
                   minLength: 1
                   maxLength: 63
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                shards:
+                  type: object
+                  description: Divides the group's work among its members. If absent, the group's shards stay as they are.
+                  required: [count]
+                  properties:
+                    count:
+                      type: integer
+                      format: int32
+                      description: The number of shards, 0 to 65536. A change stops all shards first, because keys get other shards.
+                      minimum: 0
+                      maximum: 65536
             status:
               type: object
               description: The observed state. It may be a second old or more. For the current view, ask a node.
@@ -144,7 +159,7 @@ spec:
                   minimum: 0
                 conditions:
                   type: array
-                  description: "The state of the group. Types: Ready, Synced, ServiceBound, LeaderServiceBound."
+                  description: "The state of the group. Types: Ready, Synced, ServiceBound, LeaderServiceBound, ShardsOwned."
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -210,3 +225,47 @@ spec:
                   type: string
                   format: date-time
                   description: When the view changed.
+                shards:
+                  type: object
+                  description: The shards in numbers. Absent unless the spec has shards.
+                  properties:
+                    count:
+                      type: integer
+                      format: int32
+                      description: How many shards the group has.
+                      minimum: 0
+                      maximum: 65536
+                    owned:
+                      type: integer
+                      format: int32
+                      description: How many have an owner.
+                      minimum: 0
+                      maximum: 65536
+                    moving:
+                      type: integer
+                      format: int32
+                      description: How many of these are recalled.
+                      minimum: 0
+                      maximum: 65536
+                    takers:
+                      type: integer
+                      format: int32
+                      description: How many members can get shards.
+                      minimum: 0
+                      maximum: 1000000
+                    least:
+                      type: integer
+                      format: int32
+                      description: The fewest shards that such a member has.
+                      minimum: 0
+                      maximum: 65536
+                    most:
+                      type: integer
+                      format: int32
+                      description: The most shards that such a member has.
+                      minimum: 0
+                      maximum: 65536
+                    summary:
+                      type: string
+                      description: The owned shards and their count, as in 255/256.
+                      maxLength: 11

@@ -1,5 +1,6 @@
 package io.groupmembership.node;
 
+import io.groupmembership.node.shards.ShardLoop;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -55,6 +56,7 @@ public class NodeProcess {
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderDuty;
     private @Nullable PeerMessenger talk;
+    private final ShardLoop shards;
 
     @Inject
     public NodeProcess(
@@ -72,6 +74,7 @@ public class NodeProcess {
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
+        this.shards = new ShardLoop(raft);
         this.timing = timing;
         this.keys = keys;
         this.tls = tls;
@@ -112,8 +115,10 @@ public class NodeProcess {
                 new EvictionCauses(nodeId, pods, () -> raft.standing().leads());
         raft.addListener(causes);
         leading.setExplainer(causes::explained);
+        raft.addListener(shards);
         raft.start();
         leading.start();
+        shards.start();
         LOG.info(
                 "{} of cluster {} serves {}, leases by {}",
                 identity.self().peerId(),
@@ -136,6 +141,7 @@ public class NodeProcess {
     }
 
     void stop(@Observes ShutdownEvent event) {
+        shards.close();
         if (detector != null) {
             detector.stopBeating();
         }

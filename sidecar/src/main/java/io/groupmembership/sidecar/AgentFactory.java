@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.sidecar.command.PerShard;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.PodRun;
@@ -95,6 +96,10 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
     Optional<String> describeApplication() {
         ApplicationState application = board.application();
         application.hasRole(options.role());
+        options.perShard().ifPresent(application::runsPerShard);
+        if (options.perShard().isPresent() && !CommandProcesses.areAllFound()) {
+            return Optional.of("--per-shard: requires Linux with /proc, to find all processes of the command");
+        }
         if (options.whileLeader().isEmpty()) {
             return Optional.empty();
         }
@@ -131,6 +136,9 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
             return Supervision.WITHOUT_COMMAND;
         }
         Launch launch = new Launch(options.memberName(), options.command(), environment(), lines, errors);
+        if (options.perShard().isPresent()) {
+            return new PerShard(launch, options.perShard().get(), board, stop, ended);
+        }
         return options.whileLeader().isPresent()
                 ? new WhileLeader(launch, options.whileLeader().get(), board, stop, ended)
                 : new WhileMember(launch, options.onFence(), stop, ended);

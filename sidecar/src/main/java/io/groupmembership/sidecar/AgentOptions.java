@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar;
 
+import java.time.Duration;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param waitsWhenReplaced whether a replaced member joins again once the name is free
  * @param keep whether the nodes readmit a removed member without an agent when it answers
  * @param whileLeader present if the application runs only on the leader. In a pod, a launcher runs it
+ * @param perShard the stop time, if the command runs once for each shard
  * @param command the child process to run once the member has joined; empty if there is none
  */
 record AgentOptions(
@@ -54,6 +56,7 @@ record AgentOptions(
         boolean waitsWhenReplaced,
         boolean keep,
         Optional<WhileLeader.Options> whileLeader,
+        Optional<Duration> perShard,
         Optional<CheckOptions> check,
         List<String> command) {
     /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */

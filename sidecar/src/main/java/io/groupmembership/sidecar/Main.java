@@ -65,7 +65,8 @@ public final class Main {
                                         the member when it answers after a removal
           --metadata KEY=VALUE          published with the member; can be repeated     GM_METADATA (k=v,k=v)
           --listen HOST:PORT            serve the local API here: /v1/self, /v1/view,  GM_LISTEN
-                                        /v1/watch, and the paths of --probe-listen
+                                        /v1/watch, /v1/shards, and the paths of
+                                        --probe-listen
           --no-listen                   don't serve it, even if GM_LISTEN is set
           --pass-through                pass the local API's reads of other groups,    GM_PASS_THROUGH (true)
                                         and requests for keys, on to the nodes with
@@ -97,6 +98,12 @@ public final class Main {
           --hold DURATION               with --or-skip: keep the lead at least this
                                         long, so that late machines skip the job too
 
+        Once for each shard (see gm shards):
+          --per-shard                   start the COMMAND for each shard of the member,
+                                        256 at most, with GM_SHARD and GM_FENCING_TOKEN.
+                                        End all its processes before the shard moves,
+                                        within --stop-time. Restart it if it exits
+
         Only while the application works:
           --check URL|COMMAND           the member is ready, and can lead, only while  GM_CHECK
                                         this passes: http:// or https:// with status
@@ -113,6 +120,7 @@ public final class Main {
         Examples:
           gm join payments --id worker-1 -- ./worker
           gm join jobs --while-leader --check http://127.0.0.1:8080/health -- ./scheduler
+          gm join crawlers --per-shard -- ./crawl
           gm join backup --while-leader --or-skip --hold 1m -- ./backup
           gm join web --id server-1 --heartbeat tcp --address 10.0.0.7:80
 

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar;
 
+import java.time.Duration;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
@@ -50,6 +51,7 @@ final class OptionsReader {
             Map.entry("--on-fence", "GM_ON_FENCE"),
             Map.entry("--when-replaced", "GM_WHEN_REPLACED"),
             Map.entry("--while-leader", "GM_WHILE_LEADER"),
+            Map.entry("--per-shard", ""),
             Map.entry("--stop-time", "GM_STOP_TIME"),
             Map.entry("--or-skip", ""),
             Map.entry("--hold", ""),
@@ -63,7 +65,7 @@ final class OptionsReader {
             Map.entry("--metadata", ""));
 
     private static final Set<String> WITHOUT_VALUE =
-            Set.of("--no-listen", "--pass-through", "--keep", "--while-leader", "--or-skip");
+            Set.of("--no-listen", "--pass-through", "--keep", "--while-leader", "--per-shard", "--or-skip");
 
     /** Environment variables that Kubernetes sets for a sidecar, and the metadata keys for them. */
     private static final Map<String, String> POD_METADATA =
@@ -226,6 +228,7 @@ final class OptionsReader {
                 waitsWhenReplaced(),
                 keep(mode.get()),
                 whileLeader(mode.get()),
+                perShard(mode.get()),
                 applicationCheck(mode.get()),
                 command);
     }
@@ -239,13 +242,28 @@ final class OptionsReader {
                 && (!metadata.containsKey(PodRun.POD_UID) || options.get().orSkip())) {
             throw new UsageException("--while-leader: requires a command after --");
         }
+        requireLease("--while-leader", mode);
+        return options;
+    }
+
+    private Optional<Duration> perShard(HeartbeatMode mode) throws UsageException {
+        Optional<Duration> stopTime = new SupervisionOptions(this).perShard();
+        if (stopTime.isPresent()) {
+            if (command.isEmpty()) {
+                throw new UsageException("--per-shard: requires a command after --");
+            }
+            requireLease("--per-shard", mode);
+        }
+        return stopTime;
+    }
+
+    private void requireLease(String flag, HeartbeatMode mode) throws UsageException {
         if (mode != HeartbeatMode.UDP) {
-            throw new UsageException("--while-leader: requires --heartbeat udp, because others have no lease");
+            throw new UsageException(flag + ": requires --heartbeat udp, because others have no lease");
         }
         if (onFence(mode) != OnFence.NOTIFY) {
-            throw new UsageException("--on-fence: has no effect with --while-leader, which stops the command earlier");
+            throw new UsageException("--on-fence: has no effect with " + flag + ", which stops the command earlier");
         }
-        return options;
     }
 
     private Optional<CheckOptions> applicationCheck(HeartbeatMode mode) throws UsageException {

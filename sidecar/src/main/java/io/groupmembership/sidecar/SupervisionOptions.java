@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the options that belong to {@code --while-leader} and {@code --check}. */
+/** Reads the options that belong to {@code --while-leader}, {@code --per-shard} and {@code --check}. */
 record SupervisionOptions(OptionsReader given) {
     private static final Duration STOP_TIME = Duration.ofSeconds(2);
     private static final Duration LONGEST = Duration.ofDays(1);
@@ -29,7 +29,10 @@ record SupervisionOptions(OptionsReader given) {
             refuseWithout("--or-skip", "--hold");
         }
         if (!given.isSet("--while-leader")) {
-            refuseWithout("--while-leader", "--stop-time", "--or-skip");
+            refuseWithout("--while-leader", "--or-skip");
+            if (!given.isSet("--per-shard")) {
+                refuseWithout("--while-leader or --per-shard", "--stop-time");
+            }
             return Optional.empty();
         }
         return Optional.of(new WhileLeader.Options(
@@ -37,6 +40,17 @@ record SupervisionOptions(OptionsReader given) {
                 given.value("--stop-time") != null,
                 orSkip,
                 duration("--hold", Duration.ZERO)));
+    }
+
+    /** The stop time. */
+    Optional<Duration> perShard() throws UsageException {
+        if (!given.isSet("--per-shard")) {
+            return Optional.empty();
+        }
+        if (given.isSet("--while-leader")) {
+            throw new UsageException("--per-shard: can't be combined with --while-leader");
+        }
+        return Optional.of(duration("--stop-time", STOP_TIME));
     }
 
     Optional<CheckOptions> check() throws UsageException {

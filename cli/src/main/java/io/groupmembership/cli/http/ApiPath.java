@@ -44,6 +44,10 @@ public final class ApiPath {
         return group(namespace, group) + "/policy";
     }
 
+    public static String shards(String namespace, String group) {
+        return group(namespace, group) + "/shards";
+    }
+
     public static String nodeMembers(String nodeId) {
         check("node", nodeId, Names.memberIdProblem(nodeId));
         return NODES + "/" + Request.encoded(nodeId) + "/members";
@@ -61,9 +65,19 @@ public final class ApiPath {
 
     /** Where a key is written only if the token leads the group. */
     public static String keyIfLeader(String namespace, String group, String token, String key) {
+        return group(namespace, group) + "/if-leader" + keyWithToken(token, key);
+    }
+
+    /** Where a key is written only if the token owns the shard. */
+    public static String keyIfOwner(String namespace, String group, String shard, String token, String key) {
+        check("shard", shard, Names.shardProblem(shard));
+        return group(namespace, group) + "/if-owner/" + shard + keyWithToken(token, key);
+    }
+
+    private static String keyWithToken(String token, String key) {
         check("token", token, Names.tokenProblem(token));
         check("key", key, Names.keyProblem(key));
-        return group(namespace, group) + "/if-leader/" + token + "/kv/" + Request.encoded(key);
+        return "/" + token + "/kv/" + Request.encoded(key);
     }
 
     private static void check(String what, String name, Optional<String> problem) {

@@ -29,7 +29,7 @@ public final class KvCasCommand implements Callable<Integer> {
     private final IdempotencyOption repeat = new IdempotencyOption();
 
     @Mixin
-    private final IfLeaderOption ifLeader = new IfLeaderOption();
+    private final TokenOptions token = new TokenOptions();
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
@@ -50,8 +50,8 @@ public final class KvCasCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Request put = KeyOptions.put(ifLeader.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, ifLeader.send(invocation, options, repeat.apply(guarded(put))));
+        Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
+        options.showWritten(invocation, key, token.send(invocation, options, repeat.apply(guarded(put))));
         return ExitCode.OK;
     }
 

@@ -24,7 +24,7 @@ public final class KvDeleteCommand implements Callable<Integer> {
     private final IdempotencyOption repeat = new IdempotencyOption();
 
     @Mixin
-    private final IfLeaderOption ifLeader = new IfLeaderOption();
+    private final TokenOptions token = new TokenOptions();
 
     @Parameters(paramLabel = "KEY")
     private String key = "";
@@ -40,8 +40,8 @@ public final class KvDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Request delete = repeat.apply(Request.write("DELETE", ifLeader.path(options.namespace(), key), null));
-        ifLeader.send(
+        Request delete = repeat.apply(Request.write("DELETE", token.path(options.namespace(), key), null));
+        token.send(
                 invocation,
                 options,
                 version.map(n -> delete.header("If-Match", KeyOptions.tag(n))).orElse(delete));

@@ -22,7 +22,7 @@ public final class KvPutCommand implements Callable<Integer> {
     private final IdempotencyOption repeat = new IdempotencyOption();
 
     @Mixin
-    private final IfLeaderOption ifLeader = new IfLeaderOption();
+    private final TokenOptions token = new TokenOptions();
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
@@ -36,8 +36,8 @@ public final class KvPutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Request put = KeyOptions.put(ifLeader.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, ifLeader.send(invocation, options, repeat.apply(put)));
+        Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
+        options.showWritten(invocation, key, token.send(invocation, options, repeat.apply(put)));
         return ExitCode.OK;
     }
 }

@@ -42,9 +42,10 @@ public final class KeyValues {
 
     private final NodeCalls calls;
     private final String namespacePath;
-    private final Optional<Leader> leader;
+    private final Optional<Fence> fence;
 
-    private record Leader(String group, long token) {}
+    /** A token that must be valid when a write is applied. */
+    private record Fence(String path, Supplier<RefusedException> refusal) {}
 
     /**
      * A key with its value.
@@ -81,10 +82,10 @@ public final class KeyValues {
         this(calls, namespacePath, Optional.empty());
     }
 
-    private KeyValues(NodeCalls calls, String namespacePath, Optional<Leader> leader) {
+    private KeyValues(NodeCalls calls, String namespacePath, Optional<Fence> fence) {
         this.calls = calls;
         this.namespacePath = namespacePath;
-        this.leader = leader;
+        this.fence = fence;
     }
 
     /** The nodes must accept anonymous requests in plain text. */
@@ -107,7 +108,7 @@ public final class KeyValues {
         if (limit.isNegative() || limit.isZero()) {
             throw new IllegalArgumentException("limit must be positive");
         }
-        return new KeyValues(calls.withLimit(limit), namespacePath, leader);
+        return new KeyValues(calls.withLimit(limit), namespacePath, fence);
     }
 
     /**
@@ -117,9 +118,20 @@ public final class KeyValues {
      * @param group of the same namespace
      */
     public KeyValues ifLeader(String group, long token) {
+        return fenced(group, "if-leader", token, () -> new NotLeaderException(group, token));
+    }
+
+    /** Like {@link #ifLeader}, for the owner of a shard. Otherwise a write throws a {@link NotOwnerException}. */
+    public KeyValues ifOwner(String group, int shard, long token) {
+        check("shard", Names.shardProblem(Integer.toString(shard)));
+        return fenced(group, "if-owner/" + shard, token, () -> new NotOwnerException(group, shard, token));
+    }
+
+    private KeyValues fenced(String group, String condition, long token, Supplier<RefusedException> refusal) {
         check("group", Names.groupProblem(group));
         check("token", Names.tokenProblem(Long.toString(token)));
-        return new KeyValues(calls, namespacePath, Optional.of(new Leader(group, token)));
+        String path = "/groups/" + group + "/" + condition + "/" + token;
+        return new KeyValues(calls, namespacePath, Optional.of(new Fence(path, refusal)));
     }
 
     /** Empty if the key does not exist. */
@@ -190,12 +202,12 @@ public final class KeyValues {
 
     private Answer write(Request request) throws IOException, InterruptedException {
         Answer answer = calls.send(request);
-        if (leader.isEmpty()) {
+        if (fence.isEmpty()) {
             return answer;
         }
         return switch (answer.code()) {
-            case "not-leader" -> throw new NotLeaderException(leader.get().group, leader.get().token);
-            case "not-found" -> throw olderNode(answer, "a write as the leader");
+            case "not-leader", "not-owner" -> throw fence.get().refusal.get();
+            case "not-found" -> throw olderNode(answer, "a write with a fencing token");
             default -> answer;
         };
     }
@@ -214,7 +226,7 @@ public final class KeyValues {
     private String writePath(String key) {
         check("key", Names.keyProblem(key));
         return namespacePath
-                + leader.map(one -> "/groups/" + one.group + "/if-leader/" + one.token)
+                + fence.map(Fence::path)
                         .orElse("")
                 + "/kv/" + key;
     }

@@ -1,5 +1,7 @@
 package io.groupmembership.client;
 
+import io.groupmembership.protocol.client.Shards;
+import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.Request;
@@ -78,6 +80,12 @@ public final class MembershipClient {
                 : Optional.of(Servers.accepted(answer).json(View.class));
     }
 
+    /** Who owns which shard of a group. Keep the table, and read it again when an owner refuses a key. */
+    public ShardTable shardTable(String group) throws IOException, InterruptedException {
+        return Servers.accepted(calls.send(Request.get(Servers.groupPath(namespacePath, group) + "/shards")))
+                .json(ShardTable.class);
+    }
+
     /** Follows a group. One that does not exist has no members. */
     public GroupWatch watch(String group) {
         return GroupWatch.of(servers, namespacePath, group);
@@ -120,6 +128,11 @@ public final class MembershipClient {
     /** @throws IllegalStateException if there is no {@link #agent} */
     public Lease lease(Lease.Listener listener) {
         return Lease.of(requiredAgent(), listener);
+    }
+
+    /** Takes this member's share of its group's shards. Requires an agent, like {@link #lease()}. */
+    public Shards shards(Shards.Handler handler) {
+        return Shards.of(requiredAgent(), handler);
     }
 
     private URI requiredAgent() {

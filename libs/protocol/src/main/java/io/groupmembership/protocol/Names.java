@@ -45,6 +45,12 @@ public final class Names {
                 : Optional.of("must be a positive integer of at most 18 digits");
     }
 
+    public static Optional<String> shardProblem(String shard) {
+        return shard.matches("0|[1-9][0-9]{0,4}") && Integer.parseInt(shard) < Limits.SHARDS
+                ? Optional.empty()
+                : Optional.of("must be an integer from 0 to " + (Limits.SHARDS - 1));
+    }
+
     public static Optional<String> keyProblem(String key) {
         Optional<String> length = lengthProblem(key, Limits.KEY_CHARACTERS);
         if (length.isPresent()) {

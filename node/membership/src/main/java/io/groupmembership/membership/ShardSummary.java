@@ -28,6 +28,11 @@ public record ShardSummary(
      */
     public record Taker(Member member, int capacity, int held) {}
 
+    /** False if members only ask for some. */
+    public boolean hasShards() {
+        return count > 0;
+    }
+
     /** In the terms of the API. */
     public ShardTable describe(long nowMillis, @Nullable List<ShardTable.ShardOwner> owners) {
         IntSummaryStatistics held = takers.stream()

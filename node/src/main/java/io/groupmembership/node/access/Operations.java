@@ -19,6 +19,9 @@ public final class Operations {
     private static final String KEY = KEYS + "/{key*}";
     private static final String KEY_IF_LEADER = GROUP + "/if-leader/{token}/kv/{key*}";
 
+    private static final String KEY_IF_OWNER = GROUP + "/if-owner/{shard}/{token}/kv/{key*}";
+    private static final String OWN_SHARDS = GROUP + "/members/{memberId}/shards";
+
     /** At the clients' port. */
     public static final Operations OF_CLIENTS = new Operations(List.of(
             Operation.open("GET", "/"),
@@ -40,6 +43,11 @@ public final class Operations {
             Operation.of("GET", GROUP + "/prometheus", "get", "groups", "group"),
             Operation.of("GET", GROUP + "/policy", "get", "policies", "group"),
             Operation.of("PUT", GROUP + "/policy", "update", "policies", "group"),
+            Operation.of("GET", GROUP + "/shards", "get", "groups", "group"),
+            Operation.of("PUT", GROUP + "/shards", "update", "policies", "group"),
+            // a new stream ends the agent's, so reading needs the agent's right
+            Operation.of("GET", OWN_SHARDS, "update", "members", "group", "memberId"),
+            Operation.of("POST", OWN_SHARDS, "update", "members", "group", "memberId"),
             Operation.of("GET", "/v1/removals", "list", "removals"),
             Operation.of("GET", GROUP + "/removals", "list", "removals", "group"),
             Operation.of("GET", GROUP + "/removals/{memberId}", "get", "removals", "group", "memberId"),
@@ -55,7 +63,9 @@ public final class Operations {
             Operation.of("PUT", KEY, "update", "keys", "key"),
             Operation.of("DELETE", KEY, "delete", "keys", "key"),
             Operation.of("PUT", KEY_IF_LEADER, "update", "keys", "key"),
-            Operation.of("DELETE", KEY_IF_LEADER, "delete", "keys", "key")));
+            Operation.of("DELETE", KEY_IF_LEADER, "delete", "keys", "key"),
+            Operation.of("PUT", KEY_IF_OWNER, "update", "keys", "key"),
+            Operation.of("DELETE", KEY_IF_OWNER, "delete", "keys", "key")));
 
     /** At the admin port. */
     public static final Operations OF_ADMINISTRATORS = new Operations(List.of(

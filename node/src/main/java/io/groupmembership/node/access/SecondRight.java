@@ -22,7 +22,7 @@ public final class SecondRight {
                 .isPresent()) {
             return Optional.empty();
         }
-        // the answer to a leader's write tells whether the token leads the group
+        // the answer to a write with a token tells whether that token is valid in the group
         return Optional.ofNullable(match.parameters().get("group"))
                 .map(group -> new Attributes("get", "groups", wanted.namespace(), group));
     }

@@ -37,6 +37,13 @@ public final class ResourceNames {
         return nodeId;
     }
 
+    public static int shard(String shard) {
+        Names.shardProblem(shard).ifPresent(phrase -> {
+            throw Problems.invalidField("shard", phrase);
+        });
+        return Integer.parseInt(shard);
+    }
+
     public static long token(String token) {
         Names.tokenProblem(token).ifPresent(phrase -> {
             throw Problems.invalidField("token", phrase);

@@ -53,7 +53,7 @@ class KeyWatchers implements StateListener {
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean watched;
 
-    private final Map<KeyStream, KeyWatcher> watchers = new HashMap<>();
+    private final Map<EventResponse, KeyWatcher> watchers = new HashMap<>();
     private final KeyIndex<KeyWatcher> index = new KeyIndex<>();
 
     /** Those that are behind and can take more, in the order of their turns. */
@@ -65,7 +65,7 @@ class KeyWatchers implements StateListener {
     private long unsentBytes;
 
     private static final class KeyWatcher {
-        final KeyStream stream;
+        final EventResponse stream;
         final boolean stale;
         KeyCursor cursor;
 
@@ -79,7 +79,7 @@ class KeyWatchers implements StateListener {
         int unsentBytes;
         long sentNanos;
 
-        KeyWatcher(KeyStream stream, boolean stale, KeyCursor cursor) {
+        KeyWatcher(EventResponse stream, boolean stale, KeyCursor cursor) {
             this.stream = stream;
             this.stale = stale;
             this.cursor = cursor;
@@ -107,7 +107,7 @@ class KeyWatchers implements StateListener {
     // ---- from any thread
 
     /** Takes over a place in {@link WatchStats}. Nothing is sent before {@link #begin}. */
-    void add(KeyStream stream, KeyCursor cursor, boolean stale) {
+    void add(EventResponse stream, KeyCursor cursor, boolean stale) {
         run(() -> {
             KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);
             watchers.put(stream, watcher);
@@ -116,12 +116,12 @@ class KeyWatchers implements StateListener {
         });
     }
 
-    void begin(KeyStream stream) {
+    void begin(EventResponse stream) {
         run(() -> find(stream).ifPresent(this::sent));
     }
 
     /** Ends a stream, or forgets one whose connection is closed. */
-    void end(KeyStream stream, Throwable reason) {
+    void end(EventResponse stream, Throwable reason) {
         run(() -> find(stream).ifPresent(watcher -> end(watcher, reason)));
     }
 
@@ -253,7 +253,7 @@ class KeyWatchers implements StateListener {
         watcher.stream.end(reason);
     }
 
-    private Optional<KeyWatcher> find(KeyStream stream) {
+    private Optional<KeyWatcher> find(EventResponse stream) {
         return Optional.ofNullable(watchers.get(stream));
     }
 

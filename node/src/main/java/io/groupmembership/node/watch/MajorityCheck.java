@@ -27,6 +27,7 @@ class MajorityCheck implements StateListener {
     private final Replica replica;
     private final FanOut fanOut;
     private final KeyWatchers keyWatchers;
+    private final ShardWatchers shardWatchers;
     private final WatchStats stats;
     private final MajorityContact contact;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
@@ -35,10 +36,11 @@ class MajorityCheck implements StateListener {
     /** The latest barrier. It ends within the request timeout, and the next one waits for that. */
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
-    MajorityCheck(Replica replica, FanOut fanOut, KeyWatchers keyWatchers, WatchStats stats, NodeSettings settings) {
+    MajorityCheck(Replica replica, FanOut fanOut, KeyWatchers keyWatchers, ShardWatchers shardWatchers, WatchStats stats, NodeSettings settings) {
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
+        this.shardWatchers = shardWatchers;
         this.stats = stats;
         this.contact = new MajorityContact(settings.electionTimeout());
     }
@@ -108,6 +110,7 @@ class MajorityCheck implements StateListener {
                 contact.limit().toMillis());
         fanOut.cutOff();
         keyWatchers.cutOff();
+        shardWatchers.endAll(refusal());
     }
 
     @PreDestroy

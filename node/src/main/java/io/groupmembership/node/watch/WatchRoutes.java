@@ -1,5 +1,6 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.state.KeyCursor;
@@ -28,7 +29,7 @@ import jakarta.enterprise.event.Observes;
 import java.util.Optional;
 
 /**
- * The streams: {@code GET /v1/watch}, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
+ * The streams: {@code GET /v1/watch}, the shards of a member, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
  * stream is an endless answer; between events it costs its connection and one small object.
  */
 @ApplicationScoped
@@ -39,6 +40,7 @@ public class WatchRoutes {
     private final Replica replica;
     private final FanOut fanOut;
     private final KeyWatchers keyWatchers;
+    private final ShardWatchers shardWatchers;
     private final MajorityCheck majority;
     private final WatchStats stats;
     private final AccessGuard guard;
@@ -47,7 +49,7 @@ public class WatchRoutes {
     WatchRoutes(
             Replica replica,
             FanOut fanOut,
-            KeyWatchers keyWatchers,
+            KeyWatchers keyWatchers, ShardWatchers shardWatchers,
             MajorityCheck majority,
             WatchStats stats,
             AccessGuard guard,
@@ -56,6 +58,7 @@ public class WatchRoutes {
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
+        this.shardWatchers = shardWatchers;
         this.majority = majority;
         this.stats = stats;
         this.mostWatchers =
@@ -65,6 +68,7 @@ public class WatchRoutes {
     void install(@Observes Router router) {
         serve(router.get("/v1/namespaces/:namespace/groups/:group"), ifWatch(this::watchGroup));
         serve(router.get("/v1/watch"), this::watchEverything);
+        serve(router.get("/v1/namespaces/:namespace/groups/:group/members/:memberId/shards"), this::watchShards);
         serve(router.get("/v1/namespaces/:namespace/kv"), ifWatch(this::watchPrefix));
         serve(router.getWithRegex("/v1/namespaces/(?<namespace>[^/]+)/kv/(?<key>.+)"), ifWatch(this::watchKey));
     }
@@ -136,7 +140,7 @@ public class WatchRoutes {
         boolean stale = Reads.isStale(http);
         takePlace(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
-        KeyStream stream = new KeyStream(http, context);
+        EventResponse stream = new EventResponse(http, context);
         keyWatchers.add(stream, new KeyCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
         // a close handler of the response would be replaced by the first end handler
@@ -150,6 +154,27 @@ public class WatchRoutes {
             Future.fromCompletionStage(replica.barrier(), context)
                     .onSuccess(_ -> keyWatchers.begin(stream))
                     .onFailure(failure -> keyWatchers.end(stream, failure));
+        }
+    }
+
+    private void watchShards(RoutingContext http) {
+        Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
+        ShardWatchers.ShardWatcher watcher = new ShardWatchers.ShardWatcher(
+                new EventResponse(http, context),
+                ResourceNames.group(http.pathParam("namespace"), http.pathParam("group")),
+                ResourceNames.memberId(http.pathParam("memberId")),
+                Incarnations.required(http));
+        boolean stale = Reads.isStale(http);
+        takePlace(http, stale);
+        Runnable end = () -> shardWatchers.end(watcher, Problems.unavailable("the stream has ended"));
+        http.addEndHandler(_ -> end.run());
+        endWhenWithdrawn(http, end);
+        if (http.response().closed()) {
+            end.run();
+        } else {
+            (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
+                    .onSuccess(_ -> shardWatchers.begin(watcher))
+                    .onFailure(failure -> shardWatchers.end(watcher, failure));
         }
     }
 

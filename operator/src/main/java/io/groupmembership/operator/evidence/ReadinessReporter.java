@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
  *
  * <p>A sidecar with a check reports readiness itself, and its member may lead while it is not ready. So the member of
- * such a pod is drained instead.
+ * such a pod is drained instead. So is a terminating pod in a group with shards: its sidecar learns of the end only
+ * after the application, and would inherit shards until then.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
@@ -68,7 +69,7 @@ public final class ReadinessReporter implements AutoCloseable {
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
         for (UUID uid : uids) {
             try {
-                Optional<PodInfo> pod = pods.byUid(uid).filter(found -> !found.terminating());
+                Optional<PodInfo> pod = pods.byUid(uid).filter(found -> !found.terminating() || mirror.hasShards(new GroupKey(found.namespace(), found.group())));
                 if (pod.isEmpty()) {
                     drained.remove(uid);
                     continue;
@@ -94,7 +95,11 @@ public final class ReadinessReporter implements AutoCloseable {
     }
 
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
-        if (!pod.lead().checked()) {
+        if (pod.terminating()) {
+            if (!member.isDrained()) {
+                tell(group, member, "drained", true);
+            }
+        } else if (!pod.lead().checked()) {
             if (member.isReady() != pod.readyToLead()) {
                 tell(group, member, "ready", pod.readyToLead());
             }

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param policy the policy at the nodes, and whether it is what the object requests
  * @param binding of the Service that follows the members; empty if the object names none
  * @param leaderBinding of the Service that follows the leader; empty if the object names none
+ * @param shards empty if the object has none, or the nodes were not asked yet
  * @param alsoIn other clusters with members in a group of the same name
  * @param createAt the earliest time at which a missing object may be created
  */
@@ -31,6 +32,7 @@ record GroupFacts(
         PolicyState policy,
         Optional<ServiceBinding> binding,
         Optional<ServiceBinding> leaderBinding,
+        Optional<ShardsSeen> shards,
         List<ClusterKey> alsoIn,
         Instant createAt,
         Instant now) {

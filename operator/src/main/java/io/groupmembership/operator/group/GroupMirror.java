@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * Mirrors the groups of one cluster into Kubernetes while it is open. Changes at the nodes and in Kubernetes mark the
  * affected objects, and a {@link WriteScheduler} checks and writes them. EndpointSlices come first, because traffic
  * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses,
- * events about removals, and the labels of leaders' pods.
+ * events about removals, the labels of leaders' pods, and shards.
  *
  * <p>Nothing is written before all objects are known. Nothing is concluded from the absence of a member before all
  * groups are known.
@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 public final class GroupMirror implements AutoCloseable {
     private static final WorkQueue.Limits SLICES = new WorkQueue.Limits(Duration.ofMillis(200), 4);
     private static final WorkQueue.Limits POLICIES = new WorkQueue.Limits(Duration.ofSeconds(1), 4);
+    private static final WorkQueue.Limits SHARDS = new WorkQueue.Limits(Duration.ofSeconds(2), 4);
     private static final WorkQueue.Limits STATUSES = new WorkQueue.Limits(Duration.ofSeconds(1), 8);
     private static final WorkQueue.Limits REMOVALS = new WorkQueue.Limits(Duration.ofSeconds(5), 4);
     private static final WorkQueue.Limits LABELS = new WorkQueue.Limits(Duration.ofMillis(200), 4);
@@ -93,6 +94,7 @@ public final class GroupMirror implements AutoCloseable {
         this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::look);
         NodeApi api = new NodeApi(new AnyNode(http, nodes));
         this.policyWork = new PolicyWork(cluster, objects, api, metrics, this::statusChanged);
+        ShardWork shardWork = new ShardWork(cluster, objects, api, this::statusChanged);
         this.removalWork = new RemovalWork(cluster, objects, api, events);
         this.sliceWork =
                 new SliceWork(cluster, objects, follower, new SliceWriter(kubernetes), metrics, this::statusChanged);
@@ -102,6 +104,7 @@ public final class GroupMirror implements AutoCloseable {
                 follower,
                 () -> reach.at(System.nanoTime()),
                 policyWork,
+                shardWork,
                 sliceWork,
                 new GroupWriter(kubernetes),
                 metrics,
@@ -117,12 +120,15 @@ public final class GroupMirror implements AutoCloseable {
         this.removals = scheduler.queue("removal", new WorkQueue<>(objects.eventWrites(), REMOVALS), removalWork);
         LabelWork labelWork = new LabelWork(cluster.key(), objects, follower, kubernetes, metrics);
         this.labels = scheduler.queue("leader-label", new WorkQueue<>(objects.labelWrites(), LABELS), labelWork);
+        WriteScheduler.Queue<GroupKey> shards =
+                scheduler.queue("shards", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), SHARDS), shardWork);
         this.changes = new ObjectChanges(
                 cluster.key(),
                 objects,
                 follower,
                 slices,
                 policies,
+                shards,
                 statuses,
                 labels,
                 policyWork,
@@ -158,6 +164,11 @@ public final class GroupMirror implements AutoCloseable {
     /** How many groups have members, and how many members there are; empty until the nodes have been read. */
     public Optional<MirroredGroups.Counts> counts() {
         return follower.read(groups -> groups.isComplete() ? Optional.of(groups.counts()) : Optional.empty());
+    }
+
+    /** Whether the group's object asks for shards. */
+    public boolean hasShards(GroupKey group) {
+        return objects.group(group).map(object -> object.spec().shards()).isPresent();
     }
 
     /** The members in a group's last known view that are pods, by the pod's UID, in join order. */

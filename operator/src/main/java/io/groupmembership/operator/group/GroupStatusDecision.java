@@ -146,7 +146,15 @@ sealed interface GroupStatusDecision {
                         .leader(group.leader().orElse(null))
                         .memberIds(group.firstIds())
                         .changedAt(changedAt(object, group, facts.now())));
+        if (!awaitsShards(facts, object)) {
+            status.shards(facts.shards().flatMap(ShardsSeen::status).orElse(null));
+        }
         return status.build();
+    }
+
+    /** Meanwhile the status says what it said before. */
+    private static boolean awaitsShards(GroupFacts facts, GroupObject object) {
+        return object.spec().shards() != null && facts.shards().isEmpty();
     }
 
     /**
@@ -166,6 +174,9 @@ sealed interface GroupStatusDecision {
         conditions = with(conditions, Optional.of(synced(facts, object)), GroupStatus.SYNCED, facts, object);
         conditions = withBinding(conditions, facts.binding(), GroupStatus.SERVICE_BOUND, facts, object);
         conditions = withBinding(conditions, facts.leaderBinding(), GroupStatus.LEADER_SERVICE_BOUND, facts, object);
+        if (!awaitsShards(facts, object)) {
+            conditions = with(conditions, facts.shards().map(ShardsSeen::finding), GroupStatus.SHARDS_OWNED, facts, object);
+        }
         return with(conditions, conflict(facts), CONFLICT, facts, object);
     }
 

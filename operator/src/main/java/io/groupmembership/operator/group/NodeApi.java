@@ -1,5 +1,7 @@
 package io.groupmembership.operator.group;
 
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.protocol.api.ShardSettings;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -13,7 +15,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and sets policies at the nodes, and asks why memberships ended. */
+/** Reads and sets policies and shards at the nodes, and asks why memberships ended. */
 final class NodeApi {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -42,6 +44,28 @@ final class NodeApi {
 
     Answer putPolicy(GroupKey group, Policy policy) throws InterruptedException, IOException {
         return ask(new Request("PUT", path(group) + "/policy", Map.of(), JSON.writeValueAsBytes(policy)));
+    }
+
+    /** A refusal or the failure to reach a node is an exception with a message for people. */
+    ShardTable shards(GroupKey group) throws InterruptedException, IOException {
+        return JSON.readValue(accepted(Request.get(path(group) + "/shards?summary=true")), ShardTable.class);
+    }
+
+    void putShards(GroupKey group, int count) throws InterruptedException, IOException {
+        accepted(new Request("PUT", path(group) + "/shards", Map.of(), JSON.writeValueAsBytes(new ShardSettings(count))));
+    }
+
+    private byte[] accepted(Request request) throws InterruptedException, IOException {
+        var answer = node.ask(request, response -> {
+            if (response.status() == 429 || (response.status() >= 500 && response.status() != 507)) {
+                throw new IOException(detail(response));
+            }
+            return response;
+        });
+        if (answer.status() != 200) {
+            throw new IOException(answer.status() == 404 ? "a node is too old for shards" : detail(answer));
+        }
+        return answer.body();
     }
 
     /** The last removal under this id; empty if the nodes have no record, or can't be reached. */

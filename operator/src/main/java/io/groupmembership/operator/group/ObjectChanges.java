@@ -24,6 +24,7 @@ final class ObjectChanges implements AutoCloseable {
     private final ClusterFollower follower;
     private final SliceWork.Queues slices;
     private final WriteScheduler.Queue<GroupKey> policies;
+    private final WriteScheduler.Queue<GroupKey> shards;
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> labels;
     private final PolicyWork policyWork;
@@ -43,6 +44,7 @@ final class ObjectChanges implements AutoCloseable {
             ClusterFollower follower,
             SliceWork.Queues slices,
             WriteScheduler.Queue<GroupKey> policies,
+            WriteScheduler.Queue<GroupKey> shards,
             WriteScheduler.Queue<GroupKey> statuses,
             WriteScheduler.Queue<GroupKey> labels,
             PolicyWork policyWork,
@@ -53,6 +55,7 @@ final class ObjectChanges implements AutoCloseable {
         this.follower = follower;
         this.slices = slices;
         this.policies = policies;
+        this.shards = shards;
         this.statuses = statuses;
         this.labels = labels;
         this.policyWork = policyWork;
@@ -105,6 +108,7 @@ final class ObjectChanges implements AutoCloseable {
                     }
                     if (specChanged) {
                         policies.changed(key);
+                        after.map(object -> object.spec().shards()).ifPresent(_ -> shards.changed(key));
                     }
                 });
         if (specChanged || !before.map(GroupObject::beingDeleted).equals(after.map(GroupObject::beingDeleted))) {
@@ -160,6 +164,9 @@ final class ObjectChanges implements AutoCloseable {
         objects.groups().all().filter(object -> which.test(object.key())).forEach(object -> {
             statuses.refresh(object.key());
             policies.refresh(object.key());
+            if (object.spec().shards() != null) {
+                shards.refresh(object.key());
+            }
             object.services().forEach(slices::refresh);
         });
         objects.pods().all().map(GroupObjects::groupOf).distinct().filter(which).forEach(labels::refresh);

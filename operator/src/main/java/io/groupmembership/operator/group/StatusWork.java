@@ -28,6 +28,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
     private final ClusterFollower follower;
     private final Supplier<Reach> reach;
     private final PolicyWork policies;
+    private final ShardWork shards;
     private final SliceWork slices;
     private final GroupWriter writer;
     private final GroupCreation creation;
@@ -42,6 +43,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
             ClusterFollower follower,
             Supplier<Reach> reach,
             PolicyWork policies,
+            ShardWork shards,
             SliceWork slices,
             GroupWriter writer,
             MirrorMetrics metrics,
@@ -51,6 +53,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         this.follower = follower;
         this.reach = reach;
         this.policies = policies;
+        this.shards = shards;
         this.slices = slices;
         this.writer = writer;
         this.creation = new GroupCreation(objects.pods());
@@ -102,6 +105,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 object.map(policies::state).orElseGet(PolicyState.Unknown::new),
                 object.flatMap(named -> named.service().map(service -> slices.binding(named, service))),
                 object.flatMap(named -> named.leaderService().map(service -> slices.binding(named, service))),
+                object.flatMap(shards::seen),
                 List.copyOf(objects.alsoIn(key)),
                 object.isPresent() ? now : creation.earliest(key, follower.read(groups -> groups.members(key)), now),
                 now);

@@ -65,6 +65,7 @@ final class GroupStatusDecisionTest {
                     policy,
                     binding,
                     leaderBinding,
+                    Optional.empty(),
                     alsoIn,
                     createAt,
                     now));

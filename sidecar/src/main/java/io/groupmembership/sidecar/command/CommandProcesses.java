@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.command;
 
+import java.util.List;
 import io.groupmembership.protocol.clock.BootClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,17 +49,23 @@ public final class CommandProcesses {
 
     /** Thread-safe. */
     boolean haveEnded() {
-        return new ProcessSearch(first.toHandle(), mark).alive().isEmpty();
+        return search(List.of(this)).alive().isEmpty();
+    }
+
+    private static ProcessSearch search(List<CommandProcesses> commands) {
+        return new ProcessSearch(
+                commands.stream().map(command -> command.first.toHandle()).toList(),
+                commands.stream().map(command -> command.mark).toList());
     }
 
     /** Asks all processes to end, and kills those that remain at the given time. Returns those that survive even that. */
     Set<ProcessHandle> end(long killAtNanos) throws InterruptedException {
-        return end(ProcessHandle::destroy, killAtNanos);
+        return end(List.of(this), false, killAtNanos);
     }
 
     /** Like {@link #end(long)}, for processes that were asked already: many programs abort at a second signal. */
     Set<ProcessHandle> awaitEnd(long killAtNanos) throws InterruptedException {
-        return end(_ -> {}, killAtNanos);
+        return end(List.of(this), true, killAtNanos);
     }
 
     /** Kills all processes at once. */
@@ -66,8 +73,10 @@ public final class CommandProcesses {
         Set<ProcessHandle> _ = awaitEnd(BootClock.system().nanos());
     }
 
-    private Set<ProcessHandle> end(Consumer<ProcessHandle> request, long killAtNanos) throws InterruptedException {
-        ProcessSearch search = new ProcessSearch(first.toHandle(), mark);
+    /** Ends several commands with one search, which is what takes the time. */
+    static Set<ProcessHandle> end(List<CommandProcesses> commands, boolean wereAsked, long killAtNanos) throws InterruptedException {
+        Consumer<ProcessHandle> request = wereAsked ? _ -> {} : ProcessHandle::destroy;
+        ProcessSearch search = search(commands);
         Set<ProcessHandle> left = search.alive();
         // ending processes may start others, as in a shell's trap. Those are asked when the first ones have ended
         while (!left.isEmpty() && nanosUntil(killAtNanos) > 0) {

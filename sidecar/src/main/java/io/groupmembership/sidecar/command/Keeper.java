@@ -23,7 +23,7 @@ final class Keeper {
     /** Far fewer than the pipe holds, so that a frozen keeper never blocks the agent. */
     private static final int MAX_UNREAD_LINES = 100;
 
-    private final long mark = CommandProcesses.newMark();
+    private final long mark;
     private final Process shell;
     private int unreadLines;
     private boolean signalled;
@@ -34,6 +34,12 @@ final class Keeper {
      * @param grace the longest time from SIGTERM to SIGKILL if the agent is killed
      */
     Keeper(Duration grace) throws IOException {
+        this(grace, CommandProcesses.newMark());
+    }
+
+    /** @param mark it ends all processes whose mark begins with these digits */
+    Keeper(Duration grace, long mark) throws IOException {
+        this.mark = mark;
         String script;
         try (InputStream in = Objects.requireNonNull(Keeper.class.getResourceAsStream("keeper.sh"))) {
             script = new String(in.readAllBytes(), StandardCharsets.US_ASCII);

@@ -13,10 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/**
- * One run of a leader's command, with one token. It carries out the {@link CommandDeadline}. The keeper gets each
- * deadline too, with SIGTERM a little later, so it acts only if the agent does not.
- */
+/** One run of a leader's command, with one token. */
 final class LeaderRun {
     /** How a run has ended. */
     sealed interface Outcome {
@@ -36,11 +33,8 @@ final class LeaderRun {
     private final Readers.Reader reader;
     private final Keeper keeper;
     private final long token;
-    private final CommandDeadline deadline;
+    private final KeptDeadline deadline;
     private final ChildCommand command;
-    /** The times that the keeper has. A policy that shrinks may move only the first. */
-    private List<Long> keptNanos = List.of();
-
     private volatile boolean exited;
 
     /**
@@ -54,8 +48,7 @@ final class LeaderRun {
         this.reader = reader;
         this.keeper = keeper;
         this.token = lead.token();
-        this.deadline = new CommandDeadline(leaseEnd(lead), stopTime());
-        tellKeeper();
+        this.deadline = new KeptDeadline(board, launch.errors(), keeper, leaseEnd(lead));
         this.command = launch.start(
                 Map.of("GM_INCARNATION", Long.toString(lead.incarnation()), "GM_FENCING_TOKEN", Long.toString(token)),
                 keeper.mark(),
@@ -74,10 +67,6 @@ final class LeaderRun {
 
     private static long leaseEnd(Self leader) {
         return Objects.requireNonNull(leader.leaseEndsNanos());
-    }
-
-    private StopTime stopTime() {
-        return board.application().stopTime();
     }
 
     void pass(Signals signal) {
@@ -99,41 +88,11 @@ final class LeaderRun {
                 // the next leader may have started
                 return stop(self.atNanos(), false);
             }
-            boolean mayRun = self.leads() && self.token() == token && !mustStop.getAsBoolean() && extend(self);
+            boolean mayRun = self.leads() && self.token() == token && !mustStop.getAsBoolean() && deadline.extend(leaseEnd(self));
             if (!mayRun || hadExited) {
-                deadline.stop(board.nanos());
-                return stop(deadline.killAtNanos(), mayRun);
+                return stop(deadline.killAtIfStoppedNow(), mayRun);
             }
-            board.awaitNews(version, deadline.terminateAtNanos() - board.nanos());
-        }
-    }
-
-    /** Returns false, and says why, if the command can't go on although the member leads. */
-    private boolean extend(Self self) {
-        deadline.extend(leaseEnd(self), stopTime(), board.nanos());
-        if (deadline.isStopping(board.nanos()) || keeper.hasSignalled()) {
-            launch.errors().say("stopping the command, because no heartbeat has renewed the lease in time");
-            return false;
-        }
-        try {
-            if (!keeper.isKeeping()) {
-                throw new IOException("its process has ended, or is frozen");
-            }
-            tellKeeper();
-            return true;
-        } catch (IOException e) {
-            launch.errors().say("stopping the command, because gm-keeper can't guard it: " + e.getMessage());
-            return false;
-        }
-    }
-
-    private void tellKeeper() throws IOException {
-        long killAtNanos = deadline.killAtNanos();
-        List<Long> times = List.of(deadline.terminateAtNanos(), killAtNanos);
-        if (!keptNanos.equals(times)) {
-            keptNanos = times;
-            long laterNanos = Math.min(stopTime().marginNanos() / 2, killAtNanos - deadline.terminateAtNanos());
-            keeper.signalAt(deadline.terminateAtNanos() + laterNanos, killAtNanos);
+            board.awaitNews(version, deadline.leftNanos());
         }
     }
 
@@ -143,12 +102,7 @@ final class LeaderRun {
         } else {
             board.application().resign(token);
         }
-        boolean asked = keeper.hasSignalled();
-        try {
-            keeper.killAt(killAtNanos);
-        } catch (IOException e) {
-            // it keeps its last deadline
-        }
+        boolean asked = deadline.stopAll(killAtNanos);
         CommandProcesses processes = command.processes();
         Set<ProcessHandle> survivors = asked ? processes.awaitEnd(killAtNanos) : processes.end(killAtNanos);
         if (!survivors.isEmpty()) {

@@ -29,8 +29,8 @@ final class ProcessSearch {
     /** Other programs may start processes all the time. */
     private static final int MAX_PASSES = 20;
 
-    private final ProcessHandle command;
-    private final String mark;
+    private final List<ProcessHandle> commands;
+    private final List<String> marks;
     private final Set<String> examined = new HashSet<>();
     private final Map<Long, ProcessHandle> found = new HashMap<>();
 
@@ -49,11 +49,11 @@ final class ProcessSearch {
         }
     }
 
-    /** @param command the first process, which may already have ended */
-    ProcessSearch(ProcessHandle command, long mark) {
-        this.command = command;
-        this.mark = Long.toString(mark);
-        found.put(command.pid(), command);
+    /** @param commands their first processes, which may already have ended */
+    ProcessSearch(List<ProcessHandle> commands, List<Long> marks) {
+        this.commands = commands;
+        this.marks = marks.stream().map(String::valueOf).toList();
+        commands.forEach(command -> found.put(command.pid(), command));
     }
 
     /** Without /proc, only descendants are found. */
@@ -65,7 +65,7 @@ final class ProcessSearch {
         // before the listing, which must include the children that these have started last
         found.values().removeIf(ProcessSearch::hasEnded);
         if (AGENT.isEmpty()) {
-            Stream.concat(Stream.of(command), command.descendants())
+            Stream.concat(commands.stream(), commands.stream().flatMap(ProcessHandle::descendants))
                     .filter(ProcessHandle::isAlive)
                     .forEach(process -> found.put(process.pid(), process));
             return Set.copyOf(found.values());
@@ -114,7 +114,7 @@ final class ProcessSearch {
     }
 
     private boolean isMarked(long pid) {
-        return read(pid, "limits").contains(mark) || read(pid, "environ").contains(mark);
+        return Stream.of("limits", "environ").anyMatch(file -> marks.stream().anyMatch(read(pid, file)::contains));
     }
 
     /** Empty if the process has ended, or belongs to another user. */

@@ -39,6 +39,7 @@ public final class LocalApi implements Closeable {
     private final HttpListener listener;
     private final Semaphore watches = new Semaphore(MAX_WATCHES);
     private final SelfApi self;
+    private final ShardsApi shards;
     private final PassThrough passThrough;
     private final StatusBoard board;
     private final GroupPath path;
@@ -62,6 +63,7 @@ public final class LocalApi implements Closeable {
         this.path = path;
         this.nodes = nodes;
         this.self = new SelfApi(board, path);
+        this.shards = new ShardsApi(board);
         this.listener = new HttpListener(address, MAX_CONNECTIONS, LONGEST_WATCH, this::serve);
     }
 
@@ -72,6 +74,8 @@ public final class LocalApi implements Closeable {
     private void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
         if (ProbeApi.PATHS.contains(request.path())) {
             ProbeApi.serve(request, answer, board);
+        } else if (request.path().equals(ShardsApi.PATH)) {
+            shards.serve(request, answer);
         } else if (PassedPath.isMeant(request.path())) {
             passThrough.serve(request, answer);
         } else if (!List.of("/v1/self", "/v1/view", "/v1/watch").contains(request.path())) {

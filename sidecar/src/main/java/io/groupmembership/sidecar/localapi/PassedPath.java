@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PassedPath {
     private static final Pattern PATH = Pattern.compile("/v1(?:/namespaces/(?<namespace>[^/]*))?(?<rest>"
-            + "/groups/(?<read>[^/]*)"
+            + "/groups/(?<read>[^/]*)(?:/shards)?"
             + "|/kv"
-            + "|(?:/groups/(?<group>[^/]*)/if-leader/(?<token>[^/]*))?/kv/(?<key>.*))");
+            + "|(?:/groups/(?<group>[^/]*)/(?:if-leader|if-owner/(?<shard>[^/]*))/(?<token>[^/]*))?/kv/(?<key>.*))");
 
     private PassedPath() {}
 
@@ -48,6 +48,7 @@ final class PassedPath {
         check("namespace", namespace, Names::namespaceProblem);
         check("group", path.group("read"), Names::groupProblem);
         check("group", path.group("group"), Names::groupProblem);
+        check("shard", path.group("shard"), Names::shardProblem);
         check("token", path.group("token"), Names::tokenProblem);
         check("key", path.group("key"), Names::keyProblem);
         return Optional.of("/v1/namespaces/" + namespace + path.group("rest"));

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Promises;
 import java.time.Duration;
 import java.util.HashMap;
@@ -7,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The parameters of {@code /v1/self}. Unknown ones are ignored, so that newer applications work with this agent. */
+/** The parameters of {@code /v1/self} and {@code /v1/shards}. Unknown ones are ignored, so that newer applications work with this agent. */
 final class SelfQuery {
     private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_TIMEOUT_SECONDS = 3_000;
@@ -63,6 +64,23 @@ final class SelfQuery {
 
     long resignedToken() throws Invalid {
         return Long.parseLong(get("resign", "[0-9]{1,18}", "a fencing token").orElseThrow());
+    }
+
+    int capacity() throws Invalid {
+        String rule = "0 to " + Limits.SHARDS;
+        int capacity = get("capacity", "[0-9]{1,5}", rule).map(Integer::parseInt).orElse(Limits.SHARDS);
+        if (capacity > Limits.SHARDS) {
+            throw new Invalid("capacity must be " + rule);
+        }
+        return capacity;
+    }
+
+    /** An empty value is like none, so that a client's first request can be like the others. */
+    OptionalLong version(String name) throws Invalid {
+        return get(name, "[0-9]{0,18}", "the version of an answer").stream()
+                .filter(text -> !text.isEmpty())
+                .mapToLong(Long::parseLong)
+                .findFirst();
     }
 
     /** "member" or "leader". */

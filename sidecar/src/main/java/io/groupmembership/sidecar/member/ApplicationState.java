@@ -23,7 +23,9 @@ public final class ApplicationState {
     private Role role = Role.UNCHECKED;
     private boolean passes;
 
-    /** Empty unless the application runs only on the leader. */
+    private boolean runsOnlyOnLeader;
+
+    /** Empty unless the application runs only on the leader, or for each shard. */
     private Optional<Duration> requestedStopTime = Optional.empty();
 
     private boolean refusesShrinking;
@@ -53,10 +55,16 @@ public final class ApplicationState {
     public void runsWhileLeader(Duration requested, boolean isBinding) {
         requestedStopTime = Optional.of(requested);
         refusesShrinking = isBinding;
+        runsOnlyOnLeader = true;
+    }
+
+    /** The time shrinks if it does not fit the policy. */
+    public void runsPerShard(Duration requested) {
+        requestedStopTime = Optional.of(requested);
     }
 
     public boolean runsOnlyOnLeader() {
-        return requestedStopTime.isPresent();
+        return runsOnlyOnLeader;
     }
 
     // ---- what the membership says

@@ -63,6 +63,7 @@ final class GroupFollower {
     private final Backoff backoff;
     private final long incarnation;
     private final Lead lead;
+    private final ShardLink shards;
     private final StreamLag lag;
     private final Thread guard;
     private long knownView;
@@ -89,6 +90,7 @@ final class GroupFollower {
         this.backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         this.incarnation = joined.membership().incarnation();
         this.lead = new Lead(nodes, path.membership(incarnation), board, errors, random);
+        this.shards = new ShardLink(nodes, path.shards(incarnation), board, errors, random);
         this.knownView = Math.max(0, joined.membership().view() - 1);
         // otherwise the stream could begin after a change of this member
         this.fullViewNeeded = !joined.isFirstView();
@@ -148,6 +150,7 @@ final class GroupFollower {
     /** Ends the threads of this incarnation. */
     void close() {
         lead.close();
+        shards.close();
         guard.interrupt();
     }
 

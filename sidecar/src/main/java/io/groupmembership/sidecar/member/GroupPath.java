@@ -25,6 +25,10 @@ public record GroupPath(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
     }
 
+    String shards(long incarnation) {
+        return view() + "/members/" + memberId + "/shards?incarnation=" + incarnation;
+    }
+
     /**
      * Older nodes ignore the parameters, and evict the member: that waits for its lease too.
      *

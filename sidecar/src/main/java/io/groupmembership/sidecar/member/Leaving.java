@@ -15,7 +15,7 @@ import java.util.UUID;
  * the other, within the time limit of the stop request. If the member is already gone (404, 409), that counts as
  * success.
  *
- * <p>A goodbye lets the next member lead at once. So if a reader may still rely on a promise, the member is revoked
+ * <p>A goodbye lets the next member lead, or take the shards, at once. So if a reader may still rely on a promise, the member is revoked
  * instead: it stays in the view, without work, until its lease has expired.
  */
 final class Leaving {
@@ -51,7 +51,7 @@ final class Leaving {
         if (goodbye == Goodbye.LEAVE) {
             tell(delete(path.membership(incarnation)), failure);
         } else if (tell(delete(path.revoke(incarnation, goodbye == Goodbye.WAIT)), failure) == 202) {
-            errors.say("the application may still believe that it leads, so " + path.memberId()
+            errors.say("the application may still believe that it leads or owns shards, so " + path.memberId()
                     + " stays in the view until its lease has expired");
             tell(
                     new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"drained\":true}"),

@@ -89,7 +89,36 @@ public final class Readers {
 
     Candidacy.Goodbye goodbye(boolean applicationEnded) {
         synchronized (board) {
-            return board.candidacy().goodbye(applicationEnded, connected.keySet(), board.nanos());
+            return board.candidacy().goodbye(applicationEnded, connected.keySet(), board.nanos()).orLater(board.shards().goodbye(applicationEnded));
+        }
+    }
+
+    /** Whether a process may learn the present incarnation. Use it only with the board's lock. */
+    boolean mayHave(OptionalLong startedNanos) {
+        return laterProcess == null || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong());
+    }
+
+    /** The opposite of {@link #mayHave}, which also reacts to such a process. Call it without the lock. */
+    boolean withholds(OptionalLong startedNanos) {
+        boolean isMember;
+        synchronized (board) {
+            if (mayHave(startedNanos)) {
+                return false;
+            }
+            isMember = board.now().state() == MemberState.MEMBER;
+        }
+        if (isMember) {
+            react(startedNanos.getAsLong());
+        }
+        return true;
+    }
+
+    private void react(long started) {
+        LaterProcess reaction = laterProcess;
+        if (reaction != null && lending.isLeftToNodes(started)) {
+            reaction.askNodes.accept(started);
+        } else if (reaction != null) {
+            reaction.joinAnew.run();
         }
     }
 
@@ -119,7 +148,7 @@ public final class Readers {
                     return Optional.empty();
                 }
                 self = board.now();
-                if (laterProcess == null || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong())) {
+                if (mayHave(startedNanos)) {
                     return Optional.of(promised(self));
                 }
             }
@@ -139,15 +168,6 @@ public final class Readers {
                     name.equals(Promises.UNNAMED)
                             ? OptionalLong.empty()
                             : board.candidacy().toAcknowledge(name, self.atNanos()));
-        }
-
-        private void react(long started) {
-            LaterProcess reaction = laterProcess;
-            if (reaction != null && lending.isLeftToNodes(started)) {
-                reaction.askNodes.accept(started);
-            } else if (reaction != null) {
-                reaction.joinAnew.run();
-            }
         }
 
         /** The connection is over. The reader keeps its promise, because it may still be running. */

@@ -53,6 +53,7 @@ public final class StatusBoard {
     private final boolean leased;
     private Listener listener = NOBODY;
     private final Readers readers = new Readers(this);
+    private final OwnShards shards = new OwnShards(this);
     private final ApplicationState application;
 
     /** {@code MEMBER} from the admission on, whatever the lease says. */
@@ -123,6 +124,10 @@ public final class StatusBoard {
 
     public Readers readers() {
         return readers;
+    }
+
+    public OwnShards shards() {
+        return shards;
     }
 
     public ApplicationState application() {
@@ -205,6 +210,7 @@ public final class StatusBoard {
         view = firstView;
         monitor = newMonitor;
         candidacy = application.newCandidacy(newIncarnation);
+        shards.admitted();
         lag = new StreamLag(clock.nanos());
         if (leased) {
             line("admitted", admission());
@@ -252,6 +258,7 @@ public final class StatusBoard {
     }
 
     private void endLease(MemberState next) {
+        shards.end();
         stepDown();
         phase = next;
         leaseEndsNanos = null;

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 public record Groups(List<Group> groups) {
     /**
      * One group: its view number, its number of members, its leader, and the time of its last change (RFC 3339, UTC).
+     *
+     * @param shards without their owners; null if the group has none
      */
     public record Group(
             String namespace,
@@ -14,5 +16,12 @@ public record Groups(List<Group> groups) {
             long view,
             int members,
             @Nullable String leader,
-            String changedAt) {}
+            String changedAt,
+            @Nullable ShardTable shards) {
+        /** Without shards. */
+        public Group(
+                String namespace, String group, long view, int members, @Nullable String leader, String changedAt) {
+            this(namespace, group, view, members, leader, changedAt, null);
+        }
+    }
 }

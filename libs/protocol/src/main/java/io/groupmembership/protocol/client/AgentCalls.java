@@ -11,13 +11,17 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** The requests of one reader to its agent's {@code /v1/self}. */
+/** The requests of one reader to its agent. */
 final class AgentCalls {
     private static final int LIMIT_MILLIS = 2_000;
     /** An agent sends something every 15 seconds, and may need 30 to find a node that answers. */
     private static final int LONG_LIMIT_MILLIS = 45_000;
 
-    private static final int MAX_BYTES = 64 * 1024;
+    /** Enough for all shards of a group. */
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    private static final String SELF = "/v1/self?";
+    private static final String SHARDS = "/v1/shards?";
 
     private final URI agent;
     private final String reader = "reader=" + UUID.randomUUID();
@@ -42,7 +46,7 @@ final class AgentCalls {
     }
 
     private boolean read(String query, Predicate<String> answers) throws IOException {
-        HttpURLConnection connection = open("GET", query, LONG_LIMIT_MILLIS);
+        HttpURLConnection connection = open("GET", SELF + query, LONG_LIMIT_MILLIS);
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
                 return false;
@@ -65,28 +69,37 @@ final class AgentCalls {
 
     /** Tells the agent that this reader has stopped leading. */
     void acknowledge(String receipt) {
-        giveBack("POST", reader + "&acknowledge=" + receipt);
+        giveBack("POST", SELF + reader + "&acknowledge=" + receipt);
     }
 
     /** Gives back this reader's promise, and ends its stream. */
     void close() {
-        giveBack("DELETE", reader);
+        giveBack("DELETE", SELF + reader);
     }
 
-    private void giveBack(String method, String query) {
+    /** Returns the agent's answer, which may wait for news. */
+    String shards(String query) throws IOException {
+        return send("POST", SHARDS + reader + started + query, LONG_LIMIT_MILLIS);
+    }
+
+    void leaveShards() {
+        giveBack("DELETE", SHARDS + reader);
+    }
+
+    private void giveBack(String method, String target) {
         try {
-            send(method, query, LIMIT_MILLIS);
+            send(method, target, LIMIT_MILLIS);
         } catch (IOException e) {
             // the agent is gone or too old, so the promise runs out
         }
     }
 
     void drain(boolean drained) throws IOException {
-        send("POST", "drained=" + drained, LONG_LIMIT_MILLIS);
+        send("POST", SELF + "drained=" + drained, LONG_LIMIT_MILLIS);
     }
 
-    private void send(String method, String query, int limitMillis) throws IOException {
-        HttpURLConnection connection = open(method, query, limitMillis);
+    private String send(String method, String target, int limitMillis) throws IOException {
+        HttpURLConnection connection = open(method, target, limitMillis);
         try {
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
@@ -94,14 +107,15 @@ final class AgentCalls {
                 throw new IOException("the agent answered with HTTP status " + status
                         + (problem == null ? "" : ": " + text(problem)));
             }
+            return text(connection.getInputStream());
         } finally {
             connection.disconnect();
         }
     }
 
-    private HttpURLConnection open(String method, String query, int limitMillis) throws IOException {
+    private HttpURLConnection open(String method, String target, int limitMillis) throws IOException {
         HttpURLConnection connection =
-                (HttpURLConnection) agent.resolve("/v1/self?" + query).toURL().openConnection(Proxy.NO_PROXY);
+                (HttpURLConnection) agent.resolve(target).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setConnectTimeout(LIMIT_MILLIS);
         connection.setReadTimeout(limitMillis);

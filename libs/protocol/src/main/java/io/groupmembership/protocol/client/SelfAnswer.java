@@ -36,7 +36,7 @@ record SelfAnswer(String state, long incarnation, long leaseEndsNanos, String cl
         return field(json, "acknowledge", "\"([0-9a-f]{1,16})\"").orElse("");
     }
 
-    private static Optional<String> field(String json, String name, String value) {
+    static Optional<String> field(String json, String name, String value) {
         Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*" + value + "\\s*[,}]")
                 .matcher(json);
         return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();

@@ -49,6 +49,10 @@ public class Ownership {
     private boolean ended;
 
     private String reader = NOBODY;
+
+    /** A request of the reader that has left may still be on its way. */
+    private String former = NOBODY;
+
     private int capacity;
     private long toldVersion;
     private long promisedNanos;
@@ -101,7 +105,7 @@ public class Ownership {
      */
     public void asks(String name, int most, long done, long nowNanos) {
         expire(nowNanos);
-        if (isFree()) {
+        if (isFreeFor(name)) {
             reader = name;
             toldVersion = 0;
         }
@@ -123,8 +127,8 @@ public class Ownership {
         return name.equals(reader);
     }
 
-    private boolean isFree() {
-        return reader.equals(NOBODY) && !ended;
+    private boolean isFreeFor(String name) {
+        return reader.equals(NOBODY) && !ended && !name.equals(former);
     }
 
     private void setCapacity(int most) {
@@ -144,7 +148,7 @@ public class Ownership {
     public boolean hasNews(String name, long after, long leaseEndsNanos, long nowNanos) {
         expire(nowNanos);
         if (!isReader(name)) {
-            return after != 0 || isFree();
+            return after != 0 || isFreeFor(name);
         }
         long leftNanos = leaseEndsNanos - nowNanos;
         return after != version || (leftNanos > 0 && leaseEndsNanos - promisedNanos > leftNanos / 5);
@@ -182,8 +186,9 @@ public class Ownership {
         return FOREVER_NANOS;
     }
 
-    /** The reader has stopped all shards, and ignores all answers that it has been sent. */
+    /** The reader has stopped all shards for good, and ignores all answers that it has been sent. */
     public void leaves(String name, long nowNanos) {
+        former = name;
         if (isReader(name)) {
             dropReader(nowNanos);
         }

@@ -1,5 +1,7 @@
 package io.groupmembership.node.api.groups;
 
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;
@@ -46,20 +48,25 @@ public class GroupsResource {
     public CompletionStage<Response> groups(@Context RoutingContext http) {
         return LargeAnswers.of(
                 http,
-                reads.read(http, state -> state.groups())
+                reads.read(http, GroupsResource::groups)
                         .thenCompose(groups -> bodies.unshared(
-                                groups.size(), json -> StrictJson.mapper().writeValue(json, groups(groups)))));
+                                groups.groups().size(), json -> StrictJson.mapper().writeValue(json, groups))));
     }
 
-    private static Groups groups(List<GroupView.Summary> summaries) {
-        return new Groups(summaries.stream()
+    private static Groups groups(MembershipState state) {
+        long nowMillis = System.currentTimeMillis();
+        return new Groups(state.groups().stream()
                 .map(group -> new Groups.Group(
                         group.group().namespace(),
                         group.group().name(),
                         group.view(),
                         group.members(),
                         group.leader().orElse(null),
-                        Instant.ofEpochMilli(group.changedAtMillis()).toString()))
+                        Instant.ofEpochMilli(group.changedAtMillis()).toString(),
+                        state.shardSummary(group.group())
+                                .filter(ShardSummary::hasShards)
+                                .map(shards -> shards.describe(nowMillis, null))
+                                .orElse(null)))
                 .toList());
     }
 }

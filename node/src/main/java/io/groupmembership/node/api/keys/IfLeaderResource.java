@@ -1,5 +1,7 @@
 package io.groupmembership.node.api.keys;
 
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Command;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.api.KeyVersion;
 import io.vertx.ext.web.RoutingContext;
@@ -98,7 +100,9 @@ public class IfLeaderResource {
         return writes.delete(namespace, key, leader(namespace, group, token), http);
     }
 
-    private static Optional<KeyWrites.Leader> leader(String namespace, String group, String token) {
-        return Optional.of(new KeyWrites.Leader(ResourceNames.group(namespace, group), ResourceNames.token(token)));
+    private static Optional<KeyWrites.Fence> leader(String namespace, String group, String token) {
+        GroupKey key = ResourceNames.group(namespace, group);
+        long number = ResourceNames.token(token);
+        return Optional.of(new KeyWrites.Fence(group + ":" + number, write -> new Command.IfLeader(key, number, write)));
     }
 }

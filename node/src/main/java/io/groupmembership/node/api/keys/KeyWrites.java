@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.keys;
 
+import java.util.function.Function;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KvCondition;
@@ -29,14 +30,18 @@ import java.util.function.Consumer;
 class KeyWrites {
     private final Writes writes;
 
-    /** The token that must lead a group. */
-    record Leader(GroupKey group, long token) {}
+    /**
+     * A token that must be valid when the write is applied.
+     *
+     * @param name tells it from all other tokens of the namespace
+     */
+    record Fence(String name, Function<Command.KvWrite, Command> guarded) {}
 
     KeyWrites(Writes writes) {
         this.writes = writes;
     }
 
-    CompletionStage<Response> put(String namespace, String key, Optional<Leader> leader, RoutingContext http) {
+    CompletionStage<Response> put(String namespace, String key, Optional<Fence> fence, RoutingContext http) {
         String storeKey = ResourceNames.storeKey(namespace, key);
         KvCondition condition = condition(http);
         byte[] value = CollectedBody.bytes(http);
@@ -48,7 +53,7 @@ class KeyWrites {
                         List.of(namespace, "kv", key),
                         digest -> digest.add(condition.toString()).add(value),
                         new Command.KvPut(storeKey, value, condition),
-                        leader)
+                        fence)
                 .thenApply(result -> {
                     Result.Written written = (Result.Written) accepted(result);
                     return Response.status(written.created() ? 201 : 200)
@@ -59,7 +64,7 @@ class KeyWrites {
                 });
     }
 
-    CompletionStage<Response> delete(String namespace, String key, Optional<Leader> leader, RoutingContext http) {
+    CompletionStage<Response> delete(String namespace, String key, Optional<Fence> fence, RoutingContext http) {
         String storeKey = ResourceNames.storeKey(namespace, key);
         KvCondition condition = condition(http);
         return propose(
@@ -67,28 +72,26 @@ class KeyWrites {
                         List.of(namespace, "kv", key),
                         digest -> digest.add(condition.toString()),
                         new Command.KvDelete(storeKey, condition),
-                        leader)
+                        fence)
                 .thenApply(KeyWrites::accepted)
                 .thenApply(_ -> Response.noContent().build());
     }
 
-    /** The leader is part of the content, so that one Idempotency-Key can't stand for writes with different tokens. */
+    /** The token is part of the content, so that one Idempotency-Key can't stand for writes with different tokens. */
     private CompletionStage<Result> propose(
             RoutingContext http,
             List<String> resource,
             Consumer<RequestDigest> content,
             Command.KvWrite write,
-            Optional<Leader> leader) {
-        if (leader.isEmpty()) {
+            Optional<Fence> fence) {
+        if (fence.isEmpty()) {
             return writes.propose(http, resource, content, write);
         }
-        GroupKey group = leader.get().group();
-        long token = leader.get().token();
         return writes.propose(
                 http,
                 resource,
-                content.andThen(digest -> digest.add(group.name() + ":" + token)),
-                new Command.IfLeader(group, token, write));
+                content.andThen(digest -> digest.add(fence.get().name())),
+                fence.get().guarded().apply(write));
     }
 
     private static Result accepted(Result result) {

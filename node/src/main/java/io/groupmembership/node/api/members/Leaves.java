@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.members;
 
+import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;

@@ -156,6 +156,18 @@ final class FieldDescriptions {
                                     "up to three names: of members that left, else of those that joined, else of those"
                                             + " that changed")),
             Map.entry(
+                    "ShardTable",
+                    Map.of(
+                            "nextCount", "the count that applies once all owners have released their shards",
+                            "moving", "how many of the owned shards are recalled",
+                            "takers", "how many members can get shards",
+                            "least", "the fewest shards that a taker has",
+                            "most", "the most shards that a taker has",
+                            "problem", "why shards have no owner, or don't move; absent if all is well",
+                            "owners", "a hint: they may have changed by the time a request arrives")),
+            Map.entry("ShardProblem", Map.of("reason", "NoTakers, AtCapacity, Stuck, Resizing or Assigning")),
+            Map.entry("ShardReport", Map.of("capacity", "how many shards the member takes at most")),
+            Map.entry(
                     "SilentMembers",
                     Map.of(
                             "total", "the number of silent members",

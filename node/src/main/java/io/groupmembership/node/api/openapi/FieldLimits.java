@@ -32,7 +32,7 @@ public final class FieldLimits {
 
     static void addTo(OpenAPI api) {
         Map<String, Schema> schemas = api.getComponents().getSchemas();
-        List.of("JoinRequest", "AmendRequest", "BatchJoinRequest", "EvidenceRequest", "Ended", "Policy")
+        List.of("JoinRequest", "AmendRequest", "BatchJoinRequest", "EvidenceRequest", "Ended", "Policy", "ShardSettings", "ShardReport", "Released")
                 .forEach(name -> in(schemas, name)
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));
@@ -52,6 +52,10 @@ public final class FieldLimits {
         range(in(policy, "maxMembers"), 1, Limits.MAX_MEMBERS);
         in(policy, "seats").setEnumeration(List.of(1, 3));
         in(policy, "warning").setReadOnly(true);
+        range(in(in(schemas, "ShardSettings").getProperties(), "count"), 0, Limits.SHARDS);
+        range(in(in(schemas, "ShardReport").getProperties(), "capacity"), 0, Limits.SHARDS);
+        range(in(in(schemas, "Released").getProperties(), "shard"), 0, Limits.SHARDS - 1);
+        in(in(schemas, "Released").getProperties(), "token").setMinimum(BigDecimal.ONE);
         api.getPaths()
                 .getPathItems()
                 .values()
@@ -89,6 +93,7 @@ public final class FieldLimits {
                     case "namespace" -> name(schema, NAMESPACE, Limits.NAME_CHARACTERS);
                     case "group" -> name(schema, GROUP, Limits.NAME_CHARACTERS);
                     case "key" -> name(schema, KEY, Limits.KEY_CHARACTERS);
+                    case "shard" -> name(schema, "^(0|[1-9][0-9]*)$", 5);
                     case "token" -> name(schema, "^[1-9][0-9]*$", 18);
                     default -> name(schema, MEMBER_ID, Limits.MEMBER_ID_CHARACTERS);
                 }

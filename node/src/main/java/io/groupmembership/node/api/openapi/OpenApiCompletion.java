@@ -46,6 +46,9 @@ public final class OpenApiCompletion implements OASFilter {
                     "NotLeader",
                     "`not-leader`: the token does not lead the group. `older-node`: a node does not know format level 5,"
                             + " or holds the cluster below it. Nothing was changed"),
+            Map.entry(
+                    "NotOwner",
+                    "`not-owner`: the token does not own the shard. Nothing was changed"),
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
                     "TooEarly",
@@ -153,6 +156,25 @@ public final class OpenApiCompletion implements OASFilter {
                         .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
                 .addParameter(lastEventId());
         addKeyStreams(api);
+        addShardStream(api.getPaths().getPathItem(GROUP_PATH + "/members/{memberId}/shards"));
+    }
+
+    private static void addShardStream(PathItem path) {
+        Operation stream = OASFactory.createOperation()
+                .operationId("watchOwnShards")
+                .addTag("watch")
+                .summary("A stream of a member's shards")
+                .description("For agents. Each event has the whole list. It ends the member's earlier stream at this node.")
+                .parameters(path.getPOST().getParameters())
+                .responses(OASFactory.createAPIResponses()
+                        .addAPIResponse(
+                                "200",
+                                OASFactory.createAPIResponse()
+                                        .description("An endless stream")
+                                        .content(OASFactory.createContent()
+                                                .addMediaType("text/event-stream", OASFactory.createMediaType()))));
+        refer(stream, "404", "NotFound");
+        path.setGET(stream);
     }
 
     private static void addKeyStreams(OpenAPI api) {

@@ -18,9 +18,13 @@ final class CommandSize {
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();
             case Command.IfLeader leader -> 160 + estimate(leader.write());
+            case Command.IfOwner owner -> 176 + estimate(owner.write());
+            case Command.MoveShards move ->
+                128 + move.moves().stream().mapToInt(one -> 12 + 3 * one.shards().size()).sum();
+            case Command.ReportShards report -> 416 + 12 * report.released().size();
             case Command.Leave leave -> 64 + leave.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
-            case Command.PutPolicy _, Command.DeleteGroup _ -> 128;
+            case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _ -> 128;
             case Command.Rejoin rejoin -> 128 + rejoin.probed().packedBytes();
             case Command.NodeUp up -> 256;
             case Command.Revoke revoke -> 64 + revoke.memberId().length();

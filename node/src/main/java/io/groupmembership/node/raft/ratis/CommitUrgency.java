@@ -43,7 +43,7 @@ public final class CommitUrgency {
     }
 
     private static boolean changesKey(Request request) {
-        return request.command() instanceof Command.KvWrite || request.command() instanceof Command.IfLeader;
+        return request.command() instanceof Command.KvWrite || request.command() instanceof Command.IfLeader || request.command() instanceof Command.IfOwner;
     }
 
     /** Somebody is about to wait for a commit. */

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.replica;
 
+import java.util.Set;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
@@ -166,6 +167,11 @@ public final class StateHolder {
         @Override
         public void groupForgotten(GroupKey group) {
             events.add(listener -> listener.groupForgotten(group));
+        }
+
+        @Override
+        public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+            events.add(listener -> listener.shardsChanged(group, incarnations));
         }
 
         @Override

@@ -7,13 +7,13 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 
-/** The response of one watcher of keys. Any thread may call it; the work happens on the request's event loop. */
-final class KeyStream {
+/** The response of one watcher of keys or shards. Any thread may call it; the work happens on the request's event loop. */
+final class EventResponse {
     private final RoutingContext http;
     private final Context context;
     private boolean writing;
 
-    KeyStream(RoutingContext http, Context context) {
+    EventResponse(RoutingContext http, Context context) {
         this.http = http;
         this.context = context;
     }

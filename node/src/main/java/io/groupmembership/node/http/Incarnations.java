@@ -1,17 +1,15 @@
-package io.groupmembership.node.api.members;
+package io.groupmembership.node.http;
 
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.QueryParameters;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Parses query parameters that name an incarnation. */
-final class Incarnations {
+public final class Incarnations {
     private Incarnations() {}
 
     /** Throws a problem that names the parameter unless it is an integer of 1 or more, written only in digits. */
-    static OptionalLong parse(RoutingContext http, String name) {
+    public static OptionalLong parse(RoutingContext http, String name) {
         Optional<String> parameter = QueryParameters.single(http, name);
         if (parameter.isEmpty()) {
             return OptionalLong.empty();
@@ -27,5 +25,9 @@ final class Incarnations {
             // reported below
         }
         throw Problems.invalidParameter(name, "must be an integer from 1 to " + Long.MAX_VALUE);
+    }
+
+    public static long required(RoutingContext http) {
+        return parse(http, "incarnation").orElseThrow(() -> Problems.invalidParameter("incarnation", "is required"));
     }
 }

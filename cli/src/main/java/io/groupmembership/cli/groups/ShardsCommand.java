@@ -1,0 +1,145 @@
+package io.groupmembership.cli.groups;
+
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.protocol.api.ShardSettings;
+import io.groupmembership.protocol.ShardHash;
+import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.http.Refusal;
+import picocli.CommandLine.Parameters;
+import io.groupmembership.cli.show.OutputOption;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import io.groupmembership.cli.http.NamespaceOption;
+import picocli.CommandLine.Mixin;
+import java.util.List;
+import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.IdempotencyOption;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.CliFailure;
+import java.util.concurrent.Callable;
+import java.util.ArrayList;
+import io.groupmembership.cli.http.ApiPath;
+import picocli.CommandLine.Command;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.cli.show.Table;
+import io.groupmembership.cli.show.Json;
+
+/** Shows who owns which shard of a group, finds the owner of a key, or sets the number of shards. */
+@Command(name = "shards", description = "Show who owns a group's shards, or set their number.")
+public final class ShardsCommand implements Callable<Integer> {
+    private static final int MAX_RANGES = 8;
+
+    private final Invocation invocation;
+
+    @Mixin
+    private final ServerOptions servers = new ServerOptions();
+
+    @Mixin
+    private final NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Mixin
+    private final IdempotencyOption repeat = new IdempotencyOption();
+
+    @Parameters(paramLabel = "GROUP")
+    private String group = "";
+
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description = "Divide the group's work into N shards, 65536 at most; 0 ends that. A change stops all shards"
+                    + " first, because keys get other shards.")
+    private Optional<Integer> count = Optional.empty();
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Show the shard of this key, and its owner.")
+    private Optional<String> key = Optional.empty();
+
+    private record KeyOwner(String key, int shard, @Nullable String memberId, @Nullable String address) {}
+
+    public ShardsCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() {
+        String path = ApiPath.shards(namespace.namespace(), group);
+        if (count.isPresent()) {
+            if (key.isPresent()) {
+                throw new CliFailure(ExitCode.USAGE, "--key can't be combined with --count");
+            }
+            byte[] body = send(repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
+            invocation.out().println(output.isJson() ? Json.indent(body) : group + " has " + Count.of(count.get(), "shard"));
+            return ExitCode.OK;
+        }
+        byte[] body = send(Request.get(path));
+        ShardTable table = Json.read(body, ShardTable.class);
+        if (table.count() == 0 && (key.isPresent() || !output.isJson())) {
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND,
+                    "the group " + group + " in namespace " + namespace.namespace() + " has no shards: set them with --count");
+        }
+        if (key.isPresent()) {
+            showKey(table, key.get());
+        } else if (output.isJson()) {
+            invocation.out().println(Json.indent(body));
+        } else {
+            showOwners(table);
+        }
+        return ExitCode.OK;
+    }
+
+    private byte[] send(Request request) {
+        Answer answer = servers.client(invocation).send(request);
+        if (Refusal.hasCode(answer, "not-found")) {
+            throw Refusal.olderNode(answer.server(), "shards", "");
+        }
+        return Refusal.orAnswer(answer).body();
+    }
+
+    private void showKey(ShardTable table, String text) {
+        int shard = ShardHash.shardOf(text, table.count());
+        Optional<ShardTable.ShardOwner> owner = table.ownerOf(text);
+        String memberId = owner.map(ShardTable.ShardOwner::memberId).orElse(null);
+        String address = owner.map(ShardTable.ShardOwner::address).orElse(null);
+        if (output.isJson()) {
+            invocation.out().println(Json.pretty(new KeyOwner(text, shard, memberId, address)));
+        } else {
+            new Table("KEY", "SHARD", "OWNER", "ADDRESS")
+                    .row(text, shard, Objects.requireNonNullElse(memberId, ""), Objects.requireNonNullElse(address, ""))
+                    .print(invocation.out());
+        }
+    }
+
+    private void showOwners(ShardTable table) {
+        String moving = table.moving() == 0 ? "" : ", " + table.moving() + " moving";
+        String why = table.problem() == null ? "" : ": " + Table.printable(table.problem().detail());
+        invocation.out().println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving + why);
+        List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
+        if (!owners.isEmpty()) {
+            Table rows = new Table("MEMBER", "ADDRESS", "COUNT", "SHARDS");
+            owners.forEach(owner -> rows.row(owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards())));
+            rows.print(invocation.out());
+        }
+    }
+
+    /** As in {@code 0-3,7}. */
+    private static String ranges(List<Integer> shards) {
+        List<String> ranges = new ArrayList<>();
+        int first = 0;
+        for (int at = 0; at < shards.size(); at++) {
+            if (at + 1 == shards.size() || shards.get(at + 1) != shards.get(at) + 1) {
+                ranges.add(at == first ? shards.get(at).toString() : shards.get(first) + "-" + shards.get(at));
+                first = at + 1;
+            }
+        }
+        return ranges.size() > MAX_RANGES
+                ? String.join(",", ranges.subList(0, MAX_RANGES)) + ",..."
+                : String.join(",", ranges);
+    }
+}

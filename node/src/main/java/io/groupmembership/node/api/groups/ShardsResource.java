@@ -1,0 +1,189 @@
+package io.groupmembership.node.api.groups;
+
+import io.groupmembership.node.api.state.Writes;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.protocol.api.ShardSettings;
+import io.groupmembership.protocol.api.ShardReport;
+import io.groupmembership.membership.ShardMap;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import io.vertx.ext.web.RoutingContext;
+import io.groupmembership.membership.Result;
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.node.http.Problems;
+import jakarta.ws.rs.PathParam;
+import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.POST;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import jakarta.ws.rs.core.MediaType;
+import java.util.List;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.node.http.LargeAnswers;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.protocol.lease.Grant;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Consumes;
+import java.util.concurrent.CompletionStage;
+import io.groupmembership.membership.Command;
+import io.groupmembership.node.http.CollectedBody;
+import java.util.ArrayList;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import io.groupmembership.node.http.Incarnations;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+
+/** The shards of a group. {@code WatchRoutes} serves the stream of a member's own. */
+@Path("/v1/namespaces/{namespace}/groups/{group}")
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "shards", description = "Work that is divided among the members of a group")
+public class ShardsResource {
+    private final Reads reads;
+    private final Writes writes;
+    private final EncodedBodies bodies;
+
+    ShardsResource(Reads reads, Writes writes, EncodedBodies bodies) {
+        this.reads = reads;
+        this.writes = writes;
+        this.bodies = bodies;
+    }
+
+    @GET
+    @Path("/shards")
+    @Operation(
+            operationId = "getShards",
+            summary = "Who owns which shard",
+            description = "A key's shard is the first four bytes of SHA-256 of its UTF-8, unsigned and big-endian,"
+                    + " modulo `count`. A group without shards has the count 0.")
+    @Parameter(
+            name = "summary",
+            in = ParameterIn.QUERY,
+            description = "`true` leaves out the owners",
+            schema = @Schema(type = SchemaType.BOOLEAN))
+    @APIResponse(
+            responseCode = "200",
+            description = "The table",
+            content = @Content(schema = @Schema(implementation = ShardTable.class)))
+    public CompletionStage<Response> shards(
+            @PathParam("namespace") String namespace, @PathParam("group") String groupName, @Context RoutingContext http) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        if (QueryParameters.isTrue(http, "summary")) {
+            return reads.read(http, state -> state.shardSummary(group).orElse(ShardSummary.NONE))
+                    .thenApply(summary -> Response.ok(summary.describe(System.currentTimeMillis(), null)).build());
+        }
+        return LargeAnswers.of(
+                http,
+                reads.read(http, state -> state.shards(group).orElse(ShardMap.NONE))
+                        .thenCompose(map -> bodies.unshared(
+                                map.summary().takers().size() + map.summary().count() / 16,
+                                json -> StrictJson.mapper().writeValue(json, map.describe(System.currentTimeMillis())))));
+    }
+
+    @PUT
+    @Path("/shards")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "putShards",
+            summary = "Set the number of shards",
+            description = "Another count maps keys to other shards, so it applies only after all owners have released"
+                    + " theirs. The count 0 ends sharding. Needs format level 7.")
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = ShardSettings.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "The new settings",
+            content = @Content(schema = @Schema(implementation = ShardSettings.class)))
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    @APIResponse(responseCode = "507", ref = "Full")
+    public CompletionStage<ShardSettings> putShards(
+            @PathParam("namespace") String namespace, @PathParam("group") String groupName, @Context RoutingContext http) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        ShardSettings settings = CollectedBody.json(http, ShardSettings.class);
+        int count = upTo("count", settings.count(), Limits.SHARDS);
+        return writes.propose(
+                        http,
+                        List.of(namespace, groupName, "shards"),
+                        digest -> digest.add(count),
+                        new Command.PutShards(group, count))
+                .thenAccept(ShardsResource::accepted)
+                .thenApply(_ -> settings);
+    }
+
+    @POST
+    @Path("/members/{memberId}/shards")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "reportShards",
+            summary = "Ask for shards, or release some",
+            description = "For agents. A release lets the next owner start at once, so send it only after all work on"
+                    + " the shard has stopped. Needs format level 7.")
+    @Parameter(
+            name = "incarnation",
+            in = ParameterIn.QUERY,
+            required = true,
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = ShardReport.class)))
+    @APIResponse(responseCode = "204", description = "The report is applied")
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    public CompletionStage<Response> report(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @PathParam("memberId") String memberId,
+            @Context RoutingContext http) {
+        ShardReport report = CollectedBody.json(http, ShardReport.class);
+        Command.ReportShards command = new Command.ReportShards(
+                ResourceNames.group(namespace, groupName),
+                ResourceNames.memberId(memberId),
+                Incarnations.required(http),
+                upTo("capacity", report.capacity(), Limits.SHARDS),
+                grants(Objects.requireNonNullElse(report.released(), List.of())));
+        return writes.propose(
+                        http,
+                        List.of(namespace, groupName, "members", memberId, "shards"),
+                        digest -> digest.add(command.toString()),
+                        command)
+                .thenAccept(ShardsResource::accepted)
+                .thenApply(_ -> Response.noContent().build());
+    }
+
+    private static List<Grant> grants(List<ShardReport.@Nullable Released> released) {
+        if (released.size() > Limits.SHARDS) {
+            throw Problems.invalidField("released", "must have at most " + Limits.SHARDS + " entries");
+        }
+        List<Grant> grants = new ArrayList<>();
+        for (ShardReport.Released one : released) {
+            String field = "released[" + grants.size() + "]";
+            if (one == null || one.token() == null || one.token() < 1) {
+                throw Problems.invalidField(field + ".token", "must be a positive integer");
+            }
+            grants.add(new Grant(upTo(field + ".shard", one.shard(), Limits.SHARDS - 1), one.token()));
+        }
+        return grants;
+    }
+
+    private static int upTo(String field, @Nullable Integer number, int most) {
+        if (number == null || number < 0 || number > most) {
+            throw Problems.invalidField(field, number == null ? "is required" : "must be 0 to " + most);
+        }
+        return number;
+    }
+
+    private static void accepted(Result result) {
+        if (result instanceof Result.Refused refused) {
+            throw Refusals.problem(refused);
+        }
+    }
+}

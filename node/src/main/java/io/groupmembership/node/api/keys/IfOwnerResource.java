@@ -1,0 +1,109 @@
+package io.groupmembership.node.api.keys;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.membership.Command;
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.protocol.api.KeyVersion;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.headers.Header;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+
+/** Writes that take effect only while a token owns its shard, such as checkpoints. */
+@Path(IfOwnerResource.STORE)
+@Tag(name = "kv")
+public class IfOwnerResource {
+    public static final String STORE = "/v1/namespaces/{namespace}/groups/{group}/if-owner/{shard}/{token}/kv";
+
+    private static final String ONLY_IF =
+            " only if this fencing token owns the shard when the write is applied. Needs format level 7.";
+
+    private final KeyWrites writes;
+
+    IfOwnerResource(KeyWrites writes) {
+        this.writes = writes;
+    }
+
+    @PUT
+    @Path(KeyValueResource.KEY)
+    @Operation(
+            operationId = "putValueIfOwner",
+            summary = "Write a value as the owner of a shard",
+            description = "Like putValue, but" + ONLY_IF)
+    @RequestBody(
+            description = "The value: any bytes of any type",
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_OCTET_STREAM,
+                            schema = @Schema(type = SchemaType.STRING, format = "binary")))
+    @APIResponse(
+            responseCode = "201",
+            description = "The key is new",
+            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_JSON,
+                            schema = @Schema(implementation = KeyVersion.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "The key has a new value",
+            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
+            content =
+                    @Content(
+                            mediaType = MediaType.APPLICATION_JSON,
+                            schema = @Schema(implementation = KeyVersion.class)))
+    @APIResponse(responseCode = "409", ref = "NotOwner")
+    @APIResponse(responseCode = "412", ref = "ConditionFailed")
+    @APIResponse(responseCode = "507", ref = "Full")
+    public CompletionStage<Response> put(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String group,
+            @PathParam("shard") String shard,
+            @PathParam("token") String token,
+            @PathParam("key") String key,
+            @Context RoutingContext http) {
+        return writes.put(namespace, key, owner(namespace, group, shard, token), http);
+    }
+
+    @DELETE
+    @Path(KeyValueResource.KEY)
+    @Operation(
+            operationId = "deleteValueIfOwner",
+            summary = "Delete a key as the owner of a shard",
+            description = "Like deleteValue, but" + ONLY_IF)
+    @APIResponse(responseCode = "204", description = "The key is deleted")
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    @APIResponse(responseCode = "409", ref = "NotOwner")
+    @APIResponse(responseCode = "412", ref = "ConditionFailed")
+    public CompletionStage<Response> delete(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String group,
+            @PathParam("shard") String shard,
+            @PathParam("token") String token,
+            @PathParam("key") String key,
+            @Context RoutingContext http) {
+        return writes.delete(namespace, key, owner(namespace, group, shard, token), http);
+    }
+
+    private static Optional<KeyWrites.Fence> owner(String namespace, String group, String shard, String token) {
+        GroupKey key = ResourceNames.group(namespace, group);
+        Grant grant = new Grant(ResourceNames.shard(shard), ResourceNames.token(token));
+        return Optional.of(new KeyWrites.Fence(
+                group + ":" + grant.shard() + ":" + grant.token(), write -> new Command.IfOwner(key, grant, write)));
+    }
+}

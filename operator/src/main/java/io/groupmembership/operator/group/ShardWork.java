@@ -1,0 +1,71 @@
+package io.groupmembership.operator.group;
+
+import io.groupmembership.crds.ShardsSpec;
+import io.groupmembership.protocol.api.ShardTable;
+import java.util.Optional;
+import java.util.Objects;
+import java.io.IOException;
+import io.groupmembership.operator.group.follow.GroupKey;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentHashMap;
+import io.groupmembership.operator.group.GroupFacts.NamespaceVerdict;
+import io.groupmembership.operator.group.WriteScheduler.Outcome;
+import io.groupmembership.operator.group.WriteScheduler.Turn;
+/**
+ * Sends the number of shards in each {@code Group} object to the nodes, and reads how many are owned. It asks again and
+ * again, because a change of shards is not a view. Shards that no object names stay as they are, so that deleting an object
+ * does not stop all work.
+ */
+final class ShardWork implements WriteScheduler.Work<GroupKey> {
+    private final MirroredCluster cluster;
+    private final GroupObjects objects;
+    private final NodeApi nodes;
+    private final Consumer<GroupKey> statusChanged;
+    private final ConcurrentMap<GroupKey, ShardsSeen> seen = new ConcurrentHashMap<>();
+
+    ShardWork(MirroredCluster cluster, GroupObjects objects, NodeApi nodes, Consumer<GroupKey> statusChanged) {
+        this.cluster = cluster;
+        this.objects = objects;
+        this.nodes = nodes;
+        this.statusChanged = statusChanged;
+    }
+
+    /** Empty until the nodes were asked about the object's present count. */
+    Optional<ShardsSeen> seen(GroupObject object) {
+        ShardsSpec spec = object.spec().shards();
+        return Optional.ofNullable(seen.get(object.key())).filter(last -> spec != null && last.wanted() == spec.count());
+    }
+
+    @Override
+    public Turn decide(GroupKey key) {
+        Optional<ShardsSpec> spec = objects.group(key)
+                .filter(object -> object.cluster().equals(Optional.of(cluster.key())) && !object.beingDeleted())
+                .filter(_ -> objects.verdict(key.namespace(), cluster.resource()) == NamespaceVerdict.ALLOWED)
+                .map(object -> object.spec().shards());
+        if (spec.isEmpty()) {
+            seen.remove(key);
+            return Turn.Nothing.AT_ALL;
+        }
+        return new Turn.Write(() -> {
+            ShardsSeen now = sync(key, spec.get().count());
+            if (!now.equals(seen.put(key, now))) {
+                statusChanged.accept(key);
+            }
+            return Outcome.AGAIN;
+        });
+    }
+
+    private ShardsSeen sync(GroupKey key, int wanted) throws InterruptedException {
+        try {
+            ShardTable table = nodes.shards(key);
+            if (Objects.requireNonNullElse(table.nextCount(), table.count()) != wanted) {
+                nodes.putShards(key, wanted);
+                table = nodes.shards(key);
+            }
+            return ShardsSeen.of(wanted, table);
+        } catch (IOException e) {
+            return ShardsSeen.failed(wanted, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.groupmembership.operator.group;
+
+import io.groupmembership.crds.ShardsStatus;
+import io.groupmembership.protocol.api.ShardTable;
+import java.util.Optional;
+import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.crds.Conditions.Status;
+import io.groupmembership.crds.Conditions.Finding;
+/**
+ * What the nodes say about a group's shards.
+ *
+ * @param wanted the count in the group's object
+ * @param status empty if they did not say
+ */
+record ShardsSeen(int wanted, Optional<ShardsStatus> status, Finding finding) {
+    static ShardsSeen of(int wanted, ShardTable table) {
+        ShardTable.ShardProblem problem = table.problem();
+        return new ShardsSeen(
+                wanted,
+                Optional.of(new ShardsStatus(
+                        table.count(),
+                        table.owned(),
+                        table.moving(),
+                        table.takers(),
+                        table.least(),
+                        table.most(),
+                        table.owned() + "/" + table.count())),
+                problem == null
+                        ? new Finding(GroupStatus.SHARDS_OWNED, Status.TRUE, "AllOwned", "every shard has an owner")
+                        : new Finding(GroupStatus.SHARDS_OWNED, Status.FALSE, problem.reason(), problem.detail()));
+    }
+
+    static ShardsSeen failed(int wanted, String why) {
+        return new ShardsSeen(
+                wanted, Optional.empty(), new Finding(GroupStatus.SHARDS_OWNED, Status.UNKNOWN, "NotApplied", why));
+    }
+}

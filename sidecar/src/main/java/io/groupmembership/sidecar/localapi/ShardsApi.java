@@ -1,0 +1,81 @@
+package io.groupmembership.sidecar.localapi;
+
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.cluster.ShardJson;
+import java.util.concurrent.Semaphore;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.member.OwnShards;
+import java.util.OptionalLong;
+import java.util.List;
+import java.io.IOException;
+import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.protocol.clock.BootClock;
+/** {@code /v1/shards}: the shards that the application has. */
+final class ShardsApi {
+    static final String PATH = "/v1/shards";
+    private static final int MAX_WAITING = 8;
+    private static final long NANOS_OF_MILLI = 1_000_000;
+
+    private final StatusBoard board;
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+
+    ShardsApi(StatusBoard board) {
+        this.board = board;
+    }
+
+    void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
+        SelfQuery query = new SelfQuery(request.query());
+        try {
+            if (!List.of("POST", "DELETE").contains(request.method())) {
+                answer.with("Allow", "POST, DELETE").refuse(405, "method-not-allowed", "this path supports POST, DELETE");
+            } else if (request.ofPage()) {
+                answer.refuse(403, "forbidden", "web pages may not take shards");
+            } else if (!board.isLeased()) {
+                answer.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
+            } else if (!query.has("reader")) {
+                answer.refuse(400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
+            } else if (request.method().equals("DELETE")) {
+                board.shards().leave(query.reader());
+                answer.send(200, "application/json", "{}");
+            } else {
+                poll(query, answer);
+            }
+        } catch (SelfQuery.Invalid e) {
+            answer.refuse(400, "invalid", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void poll(SelfQuery query, HttpAnswer answer) throws IOException, SelfQuery.Invalid {
+        String reader = query.reader();
+        int capacity = query.capacity();
+        long after = query.version("after").orElse(-1);
+        long done = query.version("done").orElse(0);
+        OptionalLong started = query.startedNanos(BootClock.system().nanos());
+        if (!waiting.tryAcquire()) {
+            answer.with("Retry-After", "1")
+                    .refuse(429, "too-many-watchers", "at most " + MAX_WAITING + " requests can wait for shards");
+            return;
+        }
+        try {
+            OwnShards.Poll poll = board.shards().new Poll();
+            answer.whenDisconnected(poll::disconnected);
+            answer.send(200, "application/json", json(poll.await(reader, capacity, after, done, started)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            waiting.release();
+        }
+    }
+
+    private String json(Ownership.Answer told) {
+        return ClusterJson.object(json -> {
+            // a string, because it may be too large for JavaScript
+            json.writeStringField("version", Long.toString(told.version()));
+            json.writeNumberField("count", told.count());
+            json.writeNumberField("leaseRemainingMillis", Math.max(0, told.untilNanos() - board.nanos()) / NANOS_OF_MILLI);
+            json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
+            json.writeStringField("clock", BootClock.system().source().word());
+            ShardJson.write(json, "shards", told.shards());
+        });
+    }
+}
