@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
@@ -207,6 +208,26 @@ final class Formats {
                 TestCluster.joinCommand(group, TestCluster.current("a", 1), TestCluster.agent("old", 2)),
                 new Command.Condemn(List.of(new Command.Condemned(group, "a", 1L << 41))));
         return new Entry("node-2", 1_700_000_004_000L, new Batch(-12, 1, 1, requests(commands, 700)));
+    }
+
+    static Entry entryWithShards() {
+        GroupKey group = new GroupKey("default", "divided");
+        long incarnation = stateWithSeats().lastIncarnation() + 1;
+        Grant first = new Grant(0, incarnation + 1);
+        List<Command> commands = List.of(
+                TestCluster.joinCommand(group, TestCluster.current("a", 3)),
+                new Command.PutShards(group, 3),
+                new Command.ReportShards(group, "a", incarnation, 2, List.of()),
+                new Command.MoveShards(group, List.of(new Command.Move(incarnation, List.of(0, 2)))),
+                new Command.IfOwner(group, first, new Command.KvDelete("default/k", new KvCondition.Always())),
+                new Command.ReportShards(group, "a", incarnation, 2, List.of(first)));
+        return new Entry("node-2", 1_700_000_005_000L, new Batch(-13, 1, 1, requests(commands, 800)));
+    }
+
+    static MembershipState stateWithShards() {
+        MembershipState state = stateWithSeats();
+        var _ = state.apply(entryWithShards(), state.appliedIndex() + 1, EventSink.NONE);
+        return state;
     }
 
     static MembershipState stateWithSeats() {

@@ -169,6 +169,17 @@ class GoldenFormatTest {
     }
 
     @Test
+    void commandsAndSnapshotsWithShardsHaveTheirBytes() throws IOException {
+        String entry = golden("entry-shards-v1.hex");
+        String snapshot = golden("snapshot-v8.hex");
+
+        assertThat(hex(TestCluster.bytes(Formats.entryWithShards()))).isEqualTo(entry);
+        assertThat(EntryCodec.decode(bytes(entry))).isEqualTo(Formats.entryWithShards());
+        assertThat(hex(TestCluster.snapshot(Formats.stateWithShards()))).isEqualTo(snapshot);
+        assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot))))).isEqualTo(snapshot);
+    }
+
+    @Test
     void commandsAndSnapshotsWithSeatsHaveTheirBytes() throws IOException {
         String entry = golden("entry-seats-v1.hex");
         String snapshot = golden("snapshot-v7.hex");

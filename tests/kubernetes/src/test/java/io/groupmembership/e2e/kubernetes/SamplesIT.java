@@ -85,6 +85,36 @@ class SamplesIT {
         namespace.await("it has the next one", () -> !leader().equals(first) && leaderServiceHas(leader()));
         namespace.kubectl("rollout", "status", "statefulset/store", Namespace.TIMEOUT);
         dnsHasTheMembersOfAHeadlessService();
+        podsDivideShardsThroughARollOut();
+    }
+
+    private void podsDivideShardsThroughARollOut() throws IOException {
+        String shards = sample("shards.yaml");
+        namespace.apply(shards.substring(0, shards.indexOf("---")));
+        namespace.apply("{apiVersion: groupmembership.io/v1alpha1, kind: Group, metadata: {name: crawlers},"
+                + " spec: {clusterRef: {name: demo}, shards: {count: 64}}}");
+        namespace.awaitCondition("crawlers", "ShardsOwned", "^False.*NoTakers");
+        namespace.apply(shards);
+        awaitEvenShards();
+        assertThat(namespace.kubectl("get", "gmg", "crawlers")).contains("SHARDS", "64/64");
+
+        namespace.kubectl("rollout", "restart", "deployment/crawler");
+        namespace.kubectl("rollout", "status", "deployment/crawler", Namespace.TIMEOUT);
+        awaitEvenShards();
+    }
+
+    private void awaitEvenShards() {
+        namespace.awaitMembers("crawlers", 3);
+        namespace.await("each pod has its third", () -> {
+            List<List<String>> shares = namespace
+                    .kubectl("logs", "-l", "app=crawler", "-c", "app", "--tail", "1")
+                    .lines()
+                    .map(line -> List.of(line.replace("my shards: ", "").split(" ", -1)))
+                    .toList();
+            return shares.stream().map(List::size).sorted().toList().equals(List.of(21, 21, 22))
+                    && shares.stream().flatMap(List::stream).distinct().count() == 64;
+        });
+        namespace.awaitCondition("crawlers", "ShardsOwned", "^True");
     }
 
     private void dnsHasTheMembersOfAHeadlessService() {

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Never two leaders and never none, as applications see it, during one {@link ChaosRun}. */
+/** Never two leaders or two owners of a shard, and never none, as applications see it, during one {@link ChaosRun}. */
 final class LeadCheck {
     private final Candidates candidates;
     private final MemberNemesis nemesis;
@@ -40,6 +40,7 @@ final class LeadCheck {
         candidates.join(Home.PATH, "b", Readers.ACKNOWLEDGING, options);
         candidates.join(Home.PATH, "c", Readers.ALL, options);
         candidates.awaitLeader();
+        candidates.divide(12);
         return candidates;
     }
 
@@ -75,6 +76,8 @@ final class LeadCheck {
                 // a short run may have had none, and then it has checked nothing
                 candidates.handOver();
             }
+            candidates.awaitShards();
+            System.out.println(candidates.shardHandovers() + " shards have changed hands on this rig");
         } catch (ConditionTimeoutException e) {
             violations.add("after the faults: " + e.getMessage());
         }

@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.leaders;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.ConcurrentHashMap;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,6 +31,9 @@ public final class Candidates implements Started.Part {
     private final String servers;
     private final Path directory;
     private final Beliefs beliefs = new Beliefs();
+    private final ShardOwners owners = new ShardOwners();
+    private final Map<String, URI> agents = new ConcurrentHashMap<>();
+    private int shards;
     private final List<Candidate> all = new CopyOnWriteArrayList<>();
 
     private Candidates(Group group, String servers, Path directory) {
@@ -62,8 +67,25 @@ public final class Candidates implements Started.Part {
                         home, directory, servers, group.name(), memberId, arguments.toArray(String[]::new)),
                 new Application(memberId, URI.create("http://" + address), readers, beliefs));
         all.add(candidate);
+        agents.put(memberId, URI.create("http://" + address));
         candidate.agent().incarnation();
         return candidate;
+    }
+
+    /** The applications that have joined so far take shards too. */
+    public void divide(int count) throws IOException, InterruptedException {
+        shards = count;
+        assertThat(node().put(group.path() + "/shards", Map.of("count", count)).status()).isEqualTo(200);
+        agents.forEach(owners::add);
+    }
+
+    /** Call this when some member may lead. */
+    public void awaitShards() {
+        await("all shards are being worked on").atMost(Nodes.LIMIT).until(() -> owners.started() == shards);
+    }
+
+    public int shardHandovers() {
+        return owners.handovers();
     }
 
     public Group group() {
@@ -95,6 +117,7 @@ public final class Candidates implements Started.Part {
     /** What broke the rules of {@link Beliefs} since the last call, and the agents that have ended by themselves. */
     public List<String> newViolations() {
         List<String> violations = new ArrayList<>(beliefs.newViolations());
+        violations.addAll(owners.newViolations());
         all.stream()
                 .filter(Candidate::hasEndedByItself)
                 .forEach(ended -> violations.add(
@@ -209,6 +232,7 @@ public final class Candidates implements Started.Part {
 
     @Override
     public void end() {
+        owners.end();
         for (Candidate candidate : all) {
             candidate.kill();
             candidate.application().end();
