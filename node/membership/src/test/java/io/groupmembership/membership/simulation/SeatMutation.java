@@ -75,7 +75,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         return Math.min(seat, 1);
                     }
                 }),
-                new SeatMutation("an old agent gets three seats", "accuracy: m", 0, new Parts() {
+                new SeatMutation("an old agent gets three seats", "completeness", 0, new Parts() {
                     @Override
                     boolean oldAgentsAnnounceSeats() {
                         return true;
