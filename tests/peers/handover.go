@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os/exec"
 	"slices"
@@ -66,6 +67,11 @@ func compareHandovers(here *workspace, gm *gmCluster, etcd *etcdCluster, zooKeep
 			fmt.Printf("%14.3f s", of(column))
 		}
 		fmt.Printf("   %.2f\n", of(fastest)/of(fastest-1))
+		for column, each := range columns {
+			if failed := len(slices.DeleteFunc(slices.Clone(seconds), func(round []float64) bool { return !math.IsInf(round[column], 1) })); failed > 0 {
+				fmt.Printf("  %s: nobody led after %v in %d of %d rounds\n", each.title, longestHandover, failed, rounds)
+			}
+		}
 	}
 	var many []float64
 	for round := range 20 * rounds {
@@ -122,14 +128,20 @@ func handOver(here *workspace, columns []column, fault loss, name string, rest t
 	}
 	seconds := make([]float64, len(columns))
 	for i, pair := range pairs {
-		at, leads := pair[1].awaitLead(2 * time.Minute)
-		if !leads || at.Before(struck[i]) {
-			return nil, errors.New(columns[i].title + ": the next one did not lead, or led too early")
+		at, leads := pair[1].awaitLead(max(time.Millisecond, time.Until(struck[i].Add(longestHandover))))
+		if leads && at.Before(struck[i]) {
+			return nil, errors.New(columns[i].title + ": the next one led too early")
 		}
-		seconds[i] = at.Sub(struck[i]).Seconds()
+		seconds[i] = math.Inf(1)
+		if leads {
+			seconds[i] = at.Sub(struck[i]).Seconds()
+		}
 	}
 	return seconds, nil
 }
+
+// longestHandover is how long a round waits. A contender whose node is frozen may never lead.
+const longestHandover = 30 * time.Second
 
 // pauseAfterNode is for each cluster. gm gives a node that keeps returning no members for 35 s.
 const pauseAfterNode = 13 * time.Second
