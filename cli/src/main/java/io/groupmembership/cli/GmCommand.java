@@ -1,6 +1,5 @@
 package io.groupmembership.cli;
 
-import io.groupmembership.cli.groups.ShardsCommand;
 import io.groupmembership.cli.backup.BackupCommand;
 import io.groupmembership.cli.backup.RestoreCommand;
 import io.groupmembership.cli.certs.CertsCommand;
@@ -14,6 +13,7 @@ import io.groupmembership.cli.groups.LeaveCommand;
 import io.groupmembership.cli.groups.MembersCommand;
 import io.groupmembership.cli.groups.NodesCommand;
 import io.groupmembership.cli.groups.PolicyCommand;
+import io.groupmembership.cli.groups.ShardsCommand;
 import io.groupmembership.cli.groups.WatchCommand;
 import io.groupmembership.cli.kubernetes.RecoverCommand;
 import io.groupmembership.cli.kv.KvCommand;

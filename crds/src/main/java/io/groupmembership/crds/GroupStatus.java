@@ -35,7 +35,7 @@ public record GroupStatus(
 
         @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant changedAt,
 
- @Nullable ShardsStatus shards) {
+        @Nullable ShardsStatus shards) {
     /** Condition: the group's cluster is known, allows its namespace, and manages the group as its spec requests. */
     public static final String READY = "Ready";
 

@@ -1,6 +1,7 @@
 package io.groupmembership.crds;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 /**
  * How a group's work is divided.
  *

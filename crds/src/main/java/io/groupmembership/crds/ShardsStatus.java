@@ -1,6 +1,7 @@
 package io.groupmembership.crds;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 /**
  * The shards of a group in numbers.
  *

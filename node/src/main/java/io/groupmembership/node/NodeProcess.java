@@ -1,6 +1,5 @@
 package io.groupmembership.node;
 
-import io.groupmembership.node.shards.ShardLoop;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -15,6 +14,7 @@ import io.groupmembership.node.monitor.MemberKeys;
 import io.groupmembership.node.monitor.ProbeNetworks;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.shards.ShardLoop;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainText;
 import io.groupmembership.protocol.clock.BootClock;

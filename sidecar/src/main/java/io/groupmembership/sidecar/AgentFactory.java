@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.sidecar.command.PerShard;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.PodRun;
@@ -19,6 +18,7 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.command.CommandProcesses;
 import io.groupmembership.sidecar.command.Launch;
+import io.groupmembership.sidecar.command.PerShard;
 import io.groupmembership.sidecar.command.Supervision;
 import io.groupmembership.sidecar.command.WhileLeader;
 import io.groupmembership.sidecar.command.WhileMember;

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar;
 
-import java.time.Duration;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
@@ -10,6 +9,7 @@ import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.command.OnFence;
 import io.groupmembership.sidecar.command.WhileLeader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

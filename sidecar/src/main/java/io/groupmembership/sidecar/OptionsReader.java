@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar;
 
-import java.time.Duration;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
@@ -14,6 +13,7 @@ import io.groupmembership.sidecar.command.WhileLeader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,32 +1,32 @@
 package io.groupmembership.cli.groups;
 
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.protocol.api.ShardSettings;
-import io.groupmembership.protocol.ShardHash;
-import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.http.Refusal;
-import picocli.CommandLine.Parameters;
-import io.groupmembership.cli.show.OutputOption;
-import java.util.Optional;
-import picocli.CommandLine.Option;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.groupmembership.cli.http.NamespaceOption;
-import picocli.CommandLine.Mixin;
-import java.util.List;
-import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.CliFailure;
-import java.util.concurrent.Callable;
-import java.util.ArrayList;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
-import picocli.CommandLine.Command;
-import io.groupmembership.client.http.Request;
-import io.groupmembership.client.http.Answer;
-import io.groupmembership.cli.show.Table;
+import io.groupmembership.cli.http.IdempotencyOption;
+import io.groupmembership.cli.http.NamespaceOption;
+import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Table;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.ShardHash;
+import io.groupmembership.protocol.api.ShardSettings;
+import io.groupmembership.protocol.api.ShardTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Shows who owns which shard of a group, finds the owner of a key, or sets the number of shards. */
 @Command(name = "shards", description = "Show who owns a group's shards, or set their number.")
@@ -60,7 +60,11 @@ public final class ShardsCommand implements Callable<Integer> {
     @Option(names = "--key", paramLabel = "KEY", description = "Show the shard of this key, and its owner.")
     private Optional<String> key = Optional.empty();
 
-    private record KeyOwner(String key, int shard, @Nullable String memberId, @Nullable String address) {}
+    private record KeyOwner(
+            String key,
+            int shard,
+            @Nullable String memberId,
+            @Nullable String address) {}
 
     public ShardsCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -74,7 +78,9 @@ public final class ShardsCommand implements Callable<Integer> {
                 throw new CliFailure(ExitCode.USAGE, "--key can't be combined with --count");
             }
             byte[] body = send(repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
-            invocation.out().println(output.isJson() ? Json.indent(body) : group + " has " + Count.of(count.get(), "shard"));
+            invocation
+                    .out()
+                    .println(output.isJson() ? Json.indent(body) : group + " has " + Count.of(count.get(), "shard"));
             return ExitCode.OK;
         }
         byte[] body = send(Request.get(path));
@@ -82,7 +88,8 @@ public final class ShardsCommand implements Callable<Integer> {
         if (table.count() == 0 && (key.isPresent() || !output.isJson())) {
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
-                    "the group " + group + " in namespace " + namespace.namespace() + " has no shards: set them with --count");
+                    "the group " + group + " in namespace " + namespace.namespace()
+                            + " has no shards: set them with --count");
         }
         if (key.isPresent()) {
             showKey(table, key.get());
@@ -118,12 +125,18 @@ public final class ShardsCommand implements Callable<Integer> {
 
     private void showOwners(ShardTable table) {
         String moving = table.moving() == 0 ? "" : ", " + table.moving() + " moving";
-        String why = table.problem() == null ? "" : ": " + Table.printable(table.problem().detail());
-        invocation.out().println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving + why);
+        String why = table.problem() == null
+                ? ""
+                : ": " + Table.printable(table.problem().detail());
+        invocation
+                .out()
+                .println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving
+                        + why);
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {
             Table rows = new Table("MEMBER", "ADDRESS", "COUNT", "SHARDS");
-            owners.forEach(owner -> rows.row(owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards())));
+            owners.forEach(owner ->
+                    rows.row(owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards())));
             rows.print(invocation.out());
         }
     }

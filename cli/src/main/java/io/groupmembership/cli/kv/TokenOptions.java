@@ -1,6 +1,5 @@
 package io.groupmembership.cli.kv;
 
-import java.util.List;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
@@ -8,6 +7,7 @@ import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -68,12 +68,13 @@ public final class TokenOptions {
     Answer send(Invocation invocation, KeyOptions options, Request write) {
         Answer answer = options.answer(invocation, write);
         String where = " in namespace " + options.namespace();
-        leader().ifPresent(leader -> check(
-                answer, "leader", "token " + leader.token + " does not lead the group " + leader.group + where));
+        leader().ifPresent(leader ->
+                check(answer, "leader", "token " + leader.token + " does not lead the group " + leader.group + where));
         owner().ifPresent(owner -> check(
                 answer,
                 "owner",
-                "token " + owner.token + " does not own shard " + owner.shard + " of the group " + owner.group + where));
+                "token " + owner.token + " does not own shard " + owner.shard + " of the group " + owner.group
+                        + where));
         return Refusal.orAnswer(answer);
     }
 

@@ -225,10 +225,7 @@ public final class KeyValues {
 
     private String writePath(String key) {
         check("key", Names.keyProblem(key));
-        return namespacePath
-                + fence.map(Fence::path)
-                        .orElse("")
-                + "/kv/" + key;
+        return namespacePath + fence.map(Fence::path).orElse("") + "/kv/" + key;
     }
 
     private static RefusedException olderNode(Answer answer, String feature) {

@@ -1,14 +1,14 @@
 package io.groupmembership.client;
 
-import io.groupmembership.protocol.client.Shards;
-import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.Groups;
+import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.client.Lease;
+import io.groupmembership.protocol.client.Shards;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,8 @@ public final class NotOwnerException extends RefusedException {
     private static final long serialVersionUID = 1L;
 
     NotOwnerException(String group, int shard, long token) {
-        super("not-owner", "token " + token + " does not own shard " + shard + " of the group " + group + ": nothing was changed");
+        super(
+                "not-owner",
+                "token " + token + " does not own shard " + shard + " of the group " + group + ": nothing was changed");
     }
 }

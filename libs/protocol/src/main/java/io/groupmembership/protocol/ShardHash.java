@@ -1,9 +1,10 @@
 package io.groupmembership.protocol;
 
-import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
 /** Maps keys to shards. All callers of a group must agree on this, so it never changes. */
 public final class ShardHash {
     private ShardHash() {}

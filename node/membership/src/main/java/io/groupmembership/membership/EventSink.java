@@ -1,6 +1,7 @@
 package io.groupmembership.membership;
 
 import java.util.Set;
+
 /** Receives a command's changes, in order, while it is applied. Must return at once and not call back. */
 public interface EventSink {
     /** Ignores all changes. */

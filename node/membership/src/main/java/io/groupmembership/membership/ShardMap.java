@@ -1,10 +1,11 @@
 package io.groupmembership.membership;
 
 import io.groupmembership.protocol.api.ShardTable;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /** The owners of a group's shards at one moment. Members are named by incarnation, and 0 stands for none. Immutable. */
 public final class ShardMap {
     public static final ShardMap NONE = new ShardMap(ShardSummary.NONE, new long[0], new long[0]);

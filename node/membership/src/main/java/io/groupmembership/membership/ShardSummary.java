@@ -1,10 +1,11 @@
 package io.groupmembership.membership;
 
 import io.groupmembership.protocol.api.ShardTable;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.IntSummaryStatistics;
 import io.groupmembership.protocol.api.ShardTable.ShardProblem;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The shards of a group in numbers.
  *

@@ -1,21 +1,21 @@
 package io.groupmembership.node.metrics;
 
-import java.util.concurrent.TimeUnit;
-import jakarta.inject.Singleton;
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.membership.ShardSummary;
-import java.util.concurrent.ScheduledExecutorService;
-import io.groupmembership.node.raft.replica.Replica;
-import jakarta.annotation.PreDestroy;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import io.groupmembership.membership.state.MembershipState;
-import java.util.List;
 import io.groupmembership.membership.GroupKey;
-import java.util.concurrent.Executors;
-import java.util.ArrayList;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.api.ShardTable;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import jakarta.annotation.PreDestroy;
+import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** The shards of each group that has some. Every node reports the whole cluster: take the maximum over the nodes. */
 @Singleton

@@ -1,20 +1,20 @@
 package io.groupmembership.node.shards;
 
-import java.util.concurrent.TimeUnit;
-import io.groupmembership.node.raft.replica.StateListener;
-import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.ShardMap;
-import java.util.Set;
-import java.util.concurrent.Semaphore;
-import io.groupmembership.node.raft.RaftRole;
-import io.groupmembership.node.raft.RaftNode;
-import io.groupmembership.membership.state.MembershipState;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import io.groupmembership.membership.GroupKey;
-import java.util.concurrent.ConcurrentHashMap;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.raft.RaftRole;
+import io.groupmembership.node.raft.replica.StateListener;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,8 @@ public final class ShardLoop implements StateListener, AutoCloseable {
     private final Set<GroupKey> changed = ConcurrentHashMap.newKeySet();
     private final Set<GroupKey> proposing = ConcurrentHashMap.newKeySet();
     private final Semaphore news = new Semaphore(0);
-    private final Thread thread = Thread.ofPlatform().name("shard-planner").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("shard-planner").daemon().unstarted(this::run);
     private final Map<GroupKey, ShardPlanner> planners = new HashMap<>();
     private long term = NO_TERM;
 
@@ -106,10 +107,11 @@ public final class ShardLoop implements StateListener, AutoCloseable {
                 planners.computeIfAbsent(group, _ -> new ShardPlanner()).plan(map, System.nanoTime());
         if (!moves.isEmpty()) {
             proposing.add(group);
-            var _ = raft.submitInTerm(term, new Command.MoveShards(group, moves)).whenComplete((_, _) -> {
-                proposing.remove(group);
-                news.release();
-            });
+            var _ = raft.submitInTerm(term, new Command.MoveShards(group, moves))
+                    .whenComplete((_, _) -> {
+                        proposing.remove(group);
+                        news.release();
+                    });
         }
     }
 

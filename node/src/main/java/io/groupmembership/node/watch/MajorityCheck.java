@@ -36,7 +36,13 @@ class MajorityCheck implements StateListener {
     /** The latest barrier. It ends within the request timeout, and the next one waits for that. */
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
-    MajorityCheck(Replica replica, FanOut fanOut, KeyWatchers keyWatchers, ShardWatchers shardWatchers, WatchStats stats, NodeSettings settings) {
+    MajorityCheck(
+            Replica replica,
+            FanOut fanOut,
+            KeyWatchers keyWatchers,
+            ShardWatchers shardWatchers,
+            WatchStats stats,
+            NodeSettings settings) {
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;

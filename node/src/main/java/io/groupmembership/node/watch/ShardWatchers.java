@@ -1,30 +1,30 @@
 package io.groupmembership.node.watch;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadPoolExecutor;
-import io.groupmembership.node.http.StrictJson;
-import io.groupmembership.node.raft.replica.StateListener;
-import io.quarkus.runtime.StartupEvent;
-import io.groupmembership.node.http.Shutdown;
-import io.groupmembership.protocol.lease.ShardList;
-import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import io.groupmembership.node.raft.replica.Replica;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.ProblemException;
-import jakarta.annotation.PreDestroy;
-import java.util.Optional;
-import jakarta.enterprise.event.Observes;
-import java.util.Objects;
-import io.groupmembership.membership.state.MembershipState;
-import java.util.Map;
 import io.groupmembership.membership.GroupKey;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import jakarta.enterprise.context.ApplicationScoped;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.ProblemException;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.protocol.lease.ShardList;
+import io.quarkus.runtime.StartupEvent;
 import io.vertx.core.buffer.Buffer;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
@@ -158,10 +158,12 @@ class ShardWatchers implements StateListener {
 
     private void send(ShardWatcher watcher, Buffer bytes) {
         watcher.writing = true;
-        watcher.stream.write(bytes, () -> run(watcher, _ -> {
-            watcher.writing = false;
-            serve(watcher);
-        }));
+        watcher.stream.write(
+                bytes,
+                () -> run(watcher, _ -> {
+                    watcher.writing = false;
+                    serve(watcher);
+                }));
     }
 
     private void endHere(ShardWatcher watcher, Throwable reason) {

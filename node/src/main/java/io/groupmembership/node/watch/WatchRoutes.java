@@ -1,6 +1,5 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.state.KeyCursor;
@@ -10,6 +9,7 @@ import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.AccessGuard;
+import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
@@ -49,7 +49,8 @@ public class WatchRoutes {
     WatchRoutes(
             Replica replica,
             FanOut fanOut,
-            KeyWatchers keyWatchers, ShardWatchers shardWatchers,
+            KeyWatchers keyWatchers,
+            ShardWatchers shardWatchers,
             MajorityCheck majority,
             WatchStats stats,
             AccessGuard guard,

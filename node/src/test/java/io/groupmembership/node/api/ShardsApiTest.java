@@ -1,16 +1,17 @@
 package io.groupmembership.node.api;
 
-import io.restassured.response.ValidatableResponse;
-import java.util.UUID;
-import io.quarkus.test.junit.TestProfile;
-import org.junit.jupiter.api.Test;
-import io.quarkus.test.junit.QuarkusTest;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.endsWith;
 import static org.hamcrest.Matchers.equalTo;
+
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import io.restassured.response.ValidatableResponse;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the resources for shards accept. {@code ShardsIT} has real agents. */
 @QuarkusTest
@@ -20,7 +21,10 @@ class ShardsApiTest {
     private final String path = "/v1/namespaces/default/groups/shards-" + UUID.randomUUID();
 
     private ValidatableResponse send(String method, String rest, String json) {
-        return given().contentType("application/json").body(json).request(method, path + rest).then();
+        return given().contentType("application/json")
+                .body(json)
+                .request(method, path + rest)
+                .then();
     }
 
     @Test
@@ -29,7 +33,10 @@ class ShardsApiTest {
 
         send("PUT", "/shards", "{\"count\":8}").statusCode(200);
 
-        given().get(path + "/shards?summary=true").then().body("count", equalTo(8)).body("problem.reason", equalTo("NoTakers"));
+        given().get(path + "/shards?summary=true")
+                .then()
+                .body("count", equalTo(8))
+                .body("problem.reason", equalTo("NoTakers"));
         send("PUT", "/if-owner/0/1/kv/k", "v").statusCode(409).body("type", endsWith(":not-owner"));
     }
 

@@ -69,7 +69,9 @@ public final class ReadinessReporter implements AutoCloseable {
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
         for (UUID uid : uids) {
             try {
-                Optional<PodInfo> pod = pods.byUid(uid).filter(found -> !found.terminating() || mirror.hasShards(new GroupKey(found.namespace(), found.group())));
+                Optional<PodInfo> pod = pods.byUid(uid)
+                        .filter(found -> !found.terminating()
+                                || mirror.hasShards(new GroupKey(found.namespace(), found.group())));
                 if (pod.isEmpty()) {
                     drained.remove(uid);
                     continue;

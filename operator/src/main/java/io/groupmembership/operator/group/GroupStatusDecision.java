@@ -175,7 +175,8 @@ sealed interface GroupStatusDecision {
         conditions = withBinding(conditions, facts.binding(), GroupStatus.SERVICE_BOUND, facts, object);
         conditions = withBinding(conditions, facts.leaderBinding(), GroupStatus.LEADER_SERVICE_BOUND, facts, object);
         if (!awaitsShards(facts, object)) {
-            conditions = with(conditions, facts.shards().map(ShardsSeen::finding), GroupStatus.SHARDS_OWNED, facts, object);
+            conditions =
+                    with(conditions, facts.shards().map(ShardsSeen::finding), GroupStatus.SHARDS_OWNED, facts, object);
         }
         return with(conditions, conflict(facts), CONFLICT, facts, object);
     }

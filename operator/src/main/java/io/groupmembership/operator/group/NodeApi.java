@@ -1,7 +1,5 @@
 package io.groupmembership.operator.group;
 
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.protocol.api.ShardSettings;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -11,6 +9,8 @@ import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.Removal;
+import io.groupmembership.protocol.api.ShardSettings;
+import io.groupmembership.protocol.api.ShardTable;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +52,8 @@ final class NodeApi {
     }
 
     void putShards(GroupKey group, int count) throws InterruptedException, IOException {
-        accepted(new Request("PUT", path(group) + "/shards", Map.of(), JSON.writeValueAsBytes(new ShardSettings(count))));
+        accepted(new Request(
+                "PUT", path(group) + "/shards", Map.of(), JSON.writeValueAsBytes(new ShardSettings(count))));
     }
 
     private byte[] accepted(Request request) throws InterruptedException, IOException {

@@ -1,17 +1,18 @@
 package io.groupmembership.operator.group;
 
 import io.groupmembership.crds.ShardsSpec;
-import io.groupmembership.protocol.api.ShardTable;
-import java.util.Optional;
-import java.util.Objects;
-import java.io.IOException;
-import io.groupmembership.operator.group.follow.GroupKey;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ConcurrentHashMap;
 import io.groupmembership.operator.group.GroupFacts.NamespaceVerdict;
 import io.groupmembership.operator.group.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.WriteScheduler.Turn;
+import io.groupmembership.operator.group.follow.GroupKey;
+import io.groupmembership.protocol.api.ShardTable;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
+
 /**
  * Sends the number of shards in each {@code Group} object to the nodes, and reads how many are owned. It asks again and
  * again, because a change of shards is not a view. Shards that no object names stay as they are, so that deleting an object
@@ -34,7 +35,8 @@ final class ShardWork implements WriteScheduler.Work<GroupKey> {
     /** Empty until the nodes were asked about the object's present count. */
     Optional<ShardsSeen> seen(GroupObject object) {
         ShardsSpec spec = object.spec().shards();
-        return Optional.ofNullable(seen.get(object.key())).filter(last -> spec != null && last.wanted() == spec.count());
+        return Optional.ofNullable(seen.get(object.key()))
+                .filter(last -> spec != null && last.wanted() == spec.count());
     }
 
     @Override

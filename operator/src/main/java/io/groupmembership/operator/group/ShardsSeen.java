@@ -1,11 +1,12 @@
 package io.groupmembership.operator.group;
 
+import io.groupmembership.crds.Conditions.Finding;
+import io.groupmembership.crds.Conditions.Status;
+import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.crds.ShardsStatus;
 import io.groupmembership.protocol.api.ShardTable;
 import java.util.Optional;
-import io.groupmembership.crds.GroupStatus;
-import io.groupmembership.crds.Conditions.Status;
-import io.groupmembership.crds.Conditions.Finding;
+
 /**
  * What the nodes say about a group's shards.
  *

@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.List;
-import io.groupmembership.protocol.Limits;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.InputStream;
-import java.io.IOException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.ShardList;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.List;
+
 /** The JSON that an agent exchanges about shards. */
 public final class ShardJson {
     private ShardJson() {}

@@ -1,10 +1,10 @@
 package io.groupmembership.sidecar.command;
 
-import java.util.List;
 import io.groupmembership.protocol.clock.BootClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +74,8 @@ public final class CommandProcesses {
     }
 
     /** Ends several commands with one search, which is what takes the time. */
-    static Set<ProcessHandle> end(List<CommandProcesses> commands, boolean wereAsked, long killAtNanos) throws InterruptedException {
+    static Set<ProcessHandle> end(List<CommandProcesses> commands, boolean wereAsked, long killAtNanos)
+            throws InterruptedException {
         Consumer<ProcessHandle> request = wereAsked ? _ -> {} : ProcessHandle::destroy;
         ProcessSearch search = search(commands);
         Set<ProcessHandle> left = search.alive();

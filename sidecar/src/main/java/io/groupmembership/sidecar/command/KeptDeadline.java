@@ -1,11 +1,12 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.member.StatusBoard;
-import java.util.List;
-import java.io.IOException;
-import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.StatusBoard;
+import java.io.IOException;
+import java.util.List;
+
 /**
  * A {@link CommandDeadline} that a keeper knows too. The keeper sends SIGTERM a little later, so it acts only if the
  * agent does not. Not thread-safe.

@@ -88,7 +88,10 @@ final class LeaderRun {
                 // the next leader may have started
                 return stop(self.atNanos(), false);
             }
-            boolean mayRun = self.leads() && self.token() == token && !mustStop.getAsBoolean() && deadline.extend(leaseEnd(self));
+            boolean mayRun = self.leads()
+                    && self.token() == token
+                    && !mustStop.getAsBoolean()
+                    && deadline.extend(leaseEnd(self));
             if (!mayRun || hadExited) {
                 return stop(deadline.killAtIfStoppedNow(), mayRun);
             }

@@ -1,18 +1,19 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.member.StopRequest;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.Self;
 import io.groupmembership.protocol.lease.Ownership;
-import java.util.OptionalInt;
-import java.util.Optional;
-import io.groupmembership.sidecar.member.MemberState;
-import java.util.List;
-import java.util.function.IntConsumer;
-import java.io.IOException;
 import io.groupmembership.sidecar.member.ExitCode;
+import io.groupmembership.sidecar.member.MemberState;
+import io.groupmembership.sidecar.member.Self;
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.StopRequest;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+
 /**
  * Runs the command once for each shard of the member, on a thread of its own.
  *
@@ -101,7 +102,11 @@ public final class PerShard implements Supervision {
         Optional<Ownership.Answer> answer = board.shards().supervise(incarnation, MAX_SHARDS, runs.grants());
         Self self = board.now();
         Long endsNanos = self.leaseEndsNanos();
-        if (!mayGoOn || answer.isEmpty() || self.incarnation() != incarnation || endsNanos == null || !deadline.extend(endsNanos)) {
+        if (!mayGoOn
+                || answer.isEmpty()
+                || self.incarnation() != incarnation
+                || endsNanos == null
+                || !deadline.extend(endsNanos)) {
             return false;
         }
         runs.stopAllBut(answer.get().shards(), false, deadline.killAtIfStoppedNow());

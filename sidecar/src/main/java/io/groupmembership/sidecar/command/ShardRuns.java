@@ -1,19 +1,20 @@
 package io.groupmembership.sidecar.command;
 
-import java.util.TreeMap;
-import io.groupmembership.sidecar.member.StatusBoard;
-import java.util.Set;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashMap;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.member.StatusBoard;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The commands of a member's shards. One that ends by itself starts again after a pause, which doubles while it keeps
  * ending early. Not thread-safe.

@@ -68,7 +68,8 @@ final class SelfQuery {
 
     int capacity() throws Invalid {
         String rule = "0 to " + Limits.SHARDS;
-        int capacity = get("capacity", "[0-9]{1,5}", rule).map(Integer::parseInt).orElse(Limits.SHARDS);
+        int capacity =
+                get("capacity", "[0-9]{1,5}", rule).map(Integer::parseInt).orElse(Limits.SHARDS);
         if (capacity > Limits.SHARDS) {
             throw new Invalid("capacity must be " + rule);
         }

@@ -1,15 +1,16 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.cluster.ShardJson;
-import java.util.concurrent.Semaphore;
-import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.sidecar.member.OwnShards;
-import java.util.OptionalLong;
-import java.util.List;
-import java.io.IOException;
-import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.cluster.ShardJson;
+import io.groupmembership.sidecar.member.OwnShards;
+import io.groupmembership.sidecar.member.StatusBoard;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+
 /** {@code /v1/shards}: the shards that the application has. */
 final class ShardsApi {
     static final String PATH = "/v1/shards";
@@ -27,7 +28,8 @@ final class ShardsApi {
         SelfQuery query = new SelfQuery(request.query());
         try {
             if (!List.of("POST", "DELETE").contains(request.method())) {
-                answer.with("Allow", "POST, DELETE").refuse(405, "method-not-allowed", "this path supports POST, DELETE");
+                answer.with("Allow", "POST, DELETE")
+                        .refuse(405, "method-not-allowed", "this path supports POST, DELETE");
             } else if (request.ofPage()) {
                 answer.refuse(403, "forbidden", "web pages may not take shards");
             } else if (!board.isLeased()) {
@@ -72,7 +74,8 @@ final class ShardsApi {
             // a string, because it may be too large for JavaScript
             json.writeStringField("version", Long.toString(told.version()));
             json.writeNumberField("count", told.count());
-            json.writeNumberField("leaseRemainingMillis", Math.max(0, told.untilNanos() - board.nanos()) / NANOS_OF_MILLI);
+            json.writeNumberField(
+                    "leaseRemainingMillis", Math.max(0, told.untilNanos() - board.nanos()) / NANOS_OF_MILLI);
             json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
             json.writeStringField("clock", BootClock.system().source().word());
             ShardJson.write(json, "shards", told.shards());

@@ -1,14 +1,15 @@
 package io.groupmembership.sidecar.member;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Set;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.util.List;
-import java.util.HashSet;
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. It uses the
  * board's lock, so that no shard can be released between an answer and its promise.

@@ -89,7 +89,9 @@ public final class Readers {
 
     Candidacy.Goodbye goodbye(boolean applicationEnded) {
         synchronized (board) {
-            return board.candidacy().goodbye(applicationEnded, connected.keySet(), board.nanos()).orLater(board.shards().goodbye(applicationEnded));
+            return board.candidacy()
+                    .goodbye(applicationEnded, connected.keySet(), board.nanos())
+                    .orLater(board.shards().goodbye(applicationEnded));
         }
     }
 

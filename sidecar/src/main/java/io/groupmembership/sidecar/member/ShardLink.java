@@ -1,22 +1,23 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.cluster.ShardJson;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import java.util.random.RandomGenerator;
 import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.Optional;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.cluster.NodeList;
-import java.util.List;
-import java.io.IOException;
-import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.protocol.events.EventStream;
-import java.time.Duration;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.cluster.ShardJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Connects the {@link Ownership} of one incarnation to the nodes, once the application has asked for shards. One thread
  * reads the member's lists, and another sends its reports.

@@ -1,6 +1,7 @@
 package io.groupmembership.protocol.api;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * A request to divide a group's work.
  *

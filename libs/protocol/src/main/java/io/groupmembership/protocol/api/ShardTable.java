@@ -1,10 +1,11 @@
 package io.groupmembership.protocol.api;
 
 import io.groupmembership.protocol.ShardHash;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.Collections;
+
 /**
  * The shards of a group. Owners are a hint: they may have changed by the time a request arrives.
  *

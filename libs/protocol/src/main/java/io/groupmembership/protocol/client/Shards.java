@@ -1,17 +1,18 @@
 package io.groupmembership.protocol.client;
 
-import java.net.URI;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import io.groupmembership.protocol.ShardHash;
-import java.util.OptionalLong;
-import java.util.Objects;
-import java.util.Map;
+import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import io.groupmembership.protocol.clock.BootClock;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Gives an application with an agent its share of the group's shards:
  *
@@ -122,7 +123,9 @@ public final class Shards implements AutoCloseable {
                 after = "&after=" + request(after).version();
                 failing = false;
             } catch (IOException e) {
-                LOG.log(failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING, "can't ask for shards: " + e);
+                LOG.log(
+                        failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                        "can't ask for shards: " + e);
                 failing = true;
                 Thread.sleep(RETRY.toMillis());
             }
@@ -205,9 +208,12 @@ public final class Shards implements AutoCloseable {
 
     /** Also returns at the end of the lease, if a shard is started. */
     private synchronized void awaitOtherThan(ShardsAnswer answer) throws InterruptedException {
-        while (!closed && !latest.isNewerThan(answer) && (started.isEmpty() || !wanted(answer).isEmpty())) {
+        while (!closed
+                && !latest.isNewerThan(answer)
+                && (started.isEmpty() || !wanted(answer).isEmpty())) {
             TimeUnit.NANOSECONDS.timedWait(
-                    this, started.isEmpty() ? Long.MAX_VALUE : Math.min(answer.endsNanos() - clock.nanos(), RETRY.toNanos()));
+                    this,
+                    started.isEmpty() ? Long.MAX_VALUE : Math.min(answer.endsNanos() - clock.nanos(), RETRY.toNanos()));
         }
     }
 

@@ -1,11 +1,12 @@
 package io.groupmembership.protocol.client;
 
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Map;
-import java.io.IOException;
 import io.groupmembership.protocol.clock.BootClock;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * An agent's answer to {@code POST /v1/shards}.
  *
@@ -34,7 +35,8 @@ record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long end
     }
 
     private static String field(String json, String name, String value) throws IOException {
-        return SelfAnswer.field(json, name, value).orElseThrow(() -> new IOException("the agent's answer lacks " + name));
+        return SelfAnswer.field(json, name, value)
+                .orElseThrow(() -> new IOException("the agent's answer lacks " + name));
     }
 
     /** The shards on which the process may work at this time. */

@@ -1,6 +1,7 @@
 package io.groupmembership.protocol.lease;
 
 import java.util.List;
+
 /**
  * What the nodes have on record for one member.
  *

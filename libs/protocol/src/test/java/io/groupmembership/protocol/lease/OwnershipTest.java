@@ -1,9 +1,11 @@
 package io.groupmembership.protocol.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /** The simulator checks that no shard has two owners. These tests check that shards move as soon as they may. */
 class OwnershipTest {
     private static final long SECOND = 1_000_000_000;
@@ -89,6 +91,7 @@ class OwnershipTest {
         long version = ask("a", 0, 0).version();
 
         assertThat(ownership.hasNews("a", version, LEASE + SECOND, SECOND)).isFalse();
-        assertThat(ownership.hasNews("a", version, LEASE + 5 * SECOND, 5 * SECOND)).isTrue();
+        assertThat(ownership.hasNews("a", version, LEASE + 5 * SECOND, 5 * SECOND))
+                .isTrue();
     }
 }

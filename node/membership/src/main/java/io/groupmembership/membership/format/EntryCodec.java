@@ -1,6 +1,5 @@
 package io.groupmembership.membership.format;
 
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
@@ -17,6 +16,7 @@ import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.lease.Grant;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

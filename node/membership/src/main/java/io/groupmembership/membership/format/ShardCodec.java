@@ -1,13 +1,14 @@
 package io.groupmembership.membership.format;
 
-import io.groupmembership.membership.wire.WireWriter;
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.wire.WireReader;
-import java.util.function.Supplier;
-import java.util.List;
+import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.membership.Command;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
 /** The encoding of moves and grants in log entries. */
 final class ShardCodec {
     private static final int LAST_SHARD = Limits.SHARDS - 1;

@@ -1,18 +1,19 @@
 package io.groupmembership.membership.shards;
 
-import java.util.TreeSet;
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.ShardMap;
-import java.util.Set;
-import java.util.PriorityQueue;
-import java.util.NavigableSet;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.function.Consumer;
-import java.util.Comparator;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
 /**
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
  *
@@ -29,8 +30,8 @@ final class MovePlan {
     private static final int PARTS = 10;
 
     /** The fewest shards first, and among those the newest. */
-    private static final Comparator<Load> EMPTIEST = Comparator.<Load>comparingInt(load -> load.shards)
-            .thenComparingLong(load -> -load.incarnation);
+    private static final Comparator<Load> EMPTIEST =
+            Comparator.<Load>comparingInt(load -> load.shards).thenComparingLong(load -> -load.incarnation);
 
     private static final class Load {
         private final long incarnation;
@@ -140,7 +141,10 @@ final class MovePlan {
         };
         settled.forEach(sortIn);
         int budget = Math.max(1, map.summary().count() / PARTS) - map.summary().recalled();
-        while (budget-- > 0 && !heirs.isEmpty() && !givers.isEmpty() && givers.last().shards - heirs.first().shards > 1) {
+        while (budget-- > 0
+                && !heirs.isEmpty()
+                && !givers.isEmpty()
+                && givers.last().shards - heirs.first().shards > 1) {
             Load heir = heirs.removeFirst();
             Load giver = givers.removeLast();
             givers.remove(heir);

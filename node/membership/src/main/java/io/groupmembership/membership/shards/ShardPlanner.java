@@ -1,13 +1,14 @@
 package io.groupmembership.membership.shards;
 
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.ShardMap;
-import java.util.Set;
-import java.util.OptionalLong;
-import java.util.Map;
-import java.util.List;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
+
 /**
  * Plans the moves of one group's shards, on the Raft leader.
  *
@@ -37,11 +38,12 @@ public class ShardPlanner {
                 .filter(taker -> nowNanos - taker.getValue() < SPARE_NANOS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        List<Command.Move> moves = takers.isEmpty()
-                        || map.summary().count() != map.summary().nextCount()
-                ? List.of()
-                : new MovePlan(map, takers).moves(spares.size() == takers.size() ? Set.of() : spares);
-        dueNanos = moves.isEmpty() && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
+        List<Command.Move> moves =
+                takers.isEmpty() || map.summary().count() != map.summary().nextCount()
+                        ? List.of()
+                        : new MovePlan(map, takers).moves(spares.size() == takers.size() ? Set.of() : spares);
+        dueNanos =
+                moves.isEmpty() && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
         return moves;
     }
 

@@ -1,12 +1,12 @@
 package io.groupmembership.membership.state;
 
-import java.util.Set;
-import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.state.MembershipState.Applying;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One group: its members, its view number, its policy and its shards. */

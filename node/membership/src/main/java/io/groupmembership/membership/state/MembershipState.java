@@ -1,9 +1,5 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.ShardMap;
-import io.groupmembership.protocol.lease.ShardList;
-import java.util.Objects;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
@@ -20,7 +16,10 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,6 +27,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -70,7 +70,10 @@ public final class MembershipState {
 
     /** The rules for a state, created for its tables. */
     record Rules(
-            Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes, Function<Tables, KeyRules> keys, Function<Tables, ShardRules> shards) {
+            Function<Tables, MemberRules> members,
+            Function<Tables, NodeRules> nodes,
+            Function<Tables, KeyRules> keys,
+            Function<Tables, ShardRules> shards) {
         static final Rules USUAL = new Rules(MemberRules::new, NodeRules::new);
 
         Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.state;
 
-import java.util.Optional;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
@@ -13,6 +12,7 @@ import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The next view of a group, which a command is building. */

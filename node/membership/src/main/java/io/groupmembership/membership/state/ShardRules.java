@@ -1,14 +1,15 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.state.MembershipState.Tables;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import java.util.Optional;
-import io.groupmembership.membership.Member;
+import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.membership.Command;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import java.util.Optional;
+
 /**
  * How a command changes a group's shards.
  *
@@ -122,13 +123,15 @@ class ShardRules {
     }
 
     Optional<Result> refusalOf(Command.ReportShards report) {
-        Optional<Member> member =
-                tables.groups().find(report.group()).flatMap(group -> group.members().find(report.memberId()));
+        Optional<Member> member = tables.groups()
+                .find(report.group())
+                .flatMap(group -> group.members().find(report.memberId()));
         if (member.isEmpty()) {
             return Optional.of(new Result.Refused(Refusal.NOT_A_MEMBER, 0));
         }
         if (member.get().incarnation() != report.incarnation()) {
-            return Optional.of(new Result.Refused(Refusal.OTHER_INCARNATION, member.get().incarnation()));
+            return Optional.of(
+                    new Result.Refused(Refusal.OTHER_INCARNATION, member.get().incarnation()));
         }
         return member.get().hasLease() ? Optional.empty() : Optional.of(new Result.Refused(Refusal.NO_LEASE, 0));
     }

@@ -1,20 +1,21 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.wire.WireWriter;
-import io.groupmembership.membership.wire.WireReader;
-import java.util.TreeMap;
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.ShardMap;
-import io.groupmembership.protocol.lease.ShardList;
-import java.util.Set;
-import java.util.Objects;
 import io.groupmembership.membership.Member;
-import java.util.List;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.wire.WireReader;
+import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
-import java.util.HashSet;
 import io.groupmembership.protocol.lease.Grant;
-import java.util.Comparator;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
 /**
  * The shards of one group, and the members that take them. Members are named by incarnation, and 0 stands for none. Each
  * owner's shards form a linked list, so that no change scans the table.

@@ -1,19 +1,19 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.TreeMap;
-import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.ShardMap;
-import java.util.List;
-import java.util.HashSet;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.RemovalBatcher;
 import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.format.RemoveCommands;
 import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.membership.shards.ShardPlanner;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What a node does while it leads, or believes that it does: it forgets all of it when it stops leading. */
@@ -43,7 +43,8 @@ final class Leading {
     private void planShards() {
         planners.forEach((group, planner) -> {
             if (changed.remove(group) || planner.isDue(node.clockNow())) {
-                List<Command.Move> moves = planner.plan(node.state.shards(group).orElse(ShardMap.NONE), node.clockNow());
+                List<Command.Move> moves =
+                        planner.plan(node.state.shards(group).orElse(ShardMap.NONE), node.clockNow());
                 if (!moves.isEmpty()) {
                     simulation.raft.proposeAsLeader(node, new Command.MoveShards(group, moves));
                 }

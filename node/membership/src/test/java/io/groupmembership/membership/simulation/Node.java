@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.Set;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One node of the cluster: the rules of production, and around them what stands for sockets, timers and Raft. */

@@ -1,7 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -9,12 +7,14 @@ import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.SeatVotes;
+import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
+import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;

@@ -1,14 +1,15 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.SplittableRandom;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.Optional;
-import java.util.List;
+import io.groupmembership.membership.Command;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
-import java.util.function.Consumer;
-import io.groupmembership.membership.Command;
+import io.groupmembership.protocol.lease.Ownership;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
 /**
  * The part of an agent that deals with shards. {@link Ownership} decides; this class stands for the threads and
  * connections around it. Lists come from one node at once, and now and then from any other, which may lag behind.
@@ -66,7 +67,8 @@ final class ShardAgent {
 
     private void fetch() {
         world.timer(agent, world.now() + world.between(World.SECOND / 2, 2 * World.SECOND), this::fetch);
-        Node node = simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
+        Node node =
+                simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
         followed = world.chance(0.3) ? node : followed;
         world.message(agent.place, node.place, node, () -> sendList(node));
     }

@@ -1,13 +1,14 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.Member;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import io.groupmembership.membership.GroupKey;
 import io.groupmembership.protocol.lease.Grant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /** What holds for shards, as applications see it. */
 final class ShardChecks {
     private record Shard(GroupKey group, int number) {}
@@ -68,8 +69,9 @@ final class ShardChecks {
         int leastWithRoom = Integer.MAX_VALUE;
         for (ShardAgent agent : agentsOf(group)) {
             int shards = agent.workers.stream()
-                    .mapToInt(worker -> (int)
-                            worker.work.values().stream().filter(worker::isWorking).count())
+                    .mapToInt(worker -> (int) worker.work.values().stream()
+                            .filter(worker::isWorking)
+                            .count())
                     .sum();
             working += shards;
             if (takes(agent, state)) {

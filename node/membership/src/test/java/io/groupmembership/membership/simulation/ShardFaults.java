@@ -1,9 +1,10 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.SplittableRandom;
-import java.util.List;
-import java.util.function.Consumer;
 import io.groupmembership.membership.Command;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
 /** What happens to shards and their workers. */
 final class ShardFaults extends Faults {
     private static final int MAX_COUNT = 14;

@@ -2,10 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.ShardMistake;
-import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.Ownership;
-import java.util.function.LongFunction;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.List;
+import java.util.function.LongFunction;
+
 /**
  * One rule about shards, broken in one way.
  *

@@ -1,12 +1,14 @@
 package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import java.util.List;
-import java.time.Duration;
+
 /** No shard has two owners, tokens grow, and in the end all shards are spread evenly. */
 class ShardSimulationTest {
     private static final int SEEDS = 300;

@@ -1,13 +1,14 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.Set;
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.HashSet;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+
 /** Something that works on shards for as long as it believes that it may. */
 abstract class ShardWorker extends Actor {
     /** @param count of the shards, which decides what keys the shard stands for */

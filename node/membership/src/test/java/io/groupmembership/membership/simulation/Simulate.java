@@ -19,7 +19,8 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
-    private List<LongFunction<Plan>> kinds = List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards);
+    private List<LongFunction<Plan>> kinds =
+            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards);
 
     private Simulate() {}
 
@@ -53,7 +54,8 @@ public final class Simulate {
                         case "seats" -> List.of(Plan::ofSeats);
                         case "shards" -> List.of(Plan::ofShards);
                         default ->
-                            throw new IllegalArgumentException("--only must be membership, lead, commands, seats or shards");
+                            throw new IllegalArgumentException(
+                                    "--only must be membership, lead, commands, seats or shards");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
@@ -18,6 +17,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.lease.Grant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

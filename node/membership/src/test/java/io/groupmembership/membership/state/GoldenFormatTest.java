@@ -176,7 +176,8 @@ class GoldenFormatTest {
         assertThat(hex(TestCluster.bytes(Formats.entryWithShards()))).isEqualTo(entry);
         assertThat(EntryCodec.decode(bytes(entry))).isEqualTo(Formats.entryWithShards());
         assertThat(hex(TestCluster.snapshot(Formats.stateWithShards()))).isEqualTo(snapshot);
-        assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot))))).isEqualTo(snapshot);
+        assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot)))))
+                .isEqualTo(snapshot);
     }
 
     @Test

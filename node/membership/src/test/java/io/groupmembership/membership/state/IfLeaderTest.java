@@ -199,7 +199,8 @@ class IfLeaderTest {
         SplittableRandom random = new SplittableRandom(1);
         for (int run = 0; run < 100; run++) {
             MembershipState state = new MembershipState(
-                    TestCluster.ID, new MembershipState.Rules(MemberRules::new, NodeRules::new, rules, ShardRules::new));
+                    TestCluster.ID,
+                    new MembershipState.Rules(MemberRules::new, NodeRules::new, rules, ShardRules::new));
             List<Entry> entries = Schedule.ofSingleCommands(
                             Stream.generate(random::nextLong).limit(120).toList())
                     .entries();

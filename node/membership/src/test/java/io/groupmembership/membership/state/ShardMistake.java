@@ -1,11 +1,12 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.state.MembershipState.Tables;
-import io.groupmembership.membership.Result;
-import java.util.stream.IntStream;
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.Tables;
+import io.groupmembership.protocol.lease.Grant;
+import java.util.stream.IntStream;
+
 /** The rules for shards in the log, each broken in one way. */
 public enum ShardMistake {
     NONE,
@@ -38,8 +39,10 @@ public enum ShardMistake {
 
             @Override
             Result put(Command.PutShards put, Applying applying) {
-                ShardState shards =
-                        tables.groups().find(put.group()).map(GroupState::shards).orElse(null);
+                ShardState shards = tables.groups()
+                        .find(put.group())
+                        .map(GroupState::shards)
+                        .orElse(null);
                 if (ShardMistake.this == COUNT_CHANGES_AT_ONCE && shards != null && shards.count() != put.count()) {
                     IntStream.range(0, shards.count())
                             .filter(shard -> shards.owner(shard) != 0)

@@ -1,30 +1,31 @@
 package io.groupmembership.membership.state;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.ShardMap;
-import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.membership.Result;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.util.List;
-import io.groupmembership.protocol.Limits;
-import io.groupmembership.membership.KvCondition;
-import java.util.stream.IntStream;
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.protocol.lease.Grant;
-import java.util.Deque;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.groupmembership.membership.Command;
-import java.util.ArrayDeque;
 import static io.groupmembership.membership.state.TestCluster.ORDERS;
 import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The shards in the log, moved by the planner. */
 class ShardsTest {
@@ -46,15 +47,20 @@ class ShardsTest {
     }
 
     private String problem(long nowMillis) {
-        return Optional.ofNullable(map().describe(nowMillis).problem()).orElseThrow().reason();
+        return Optional.ofNullable(map().describe(nowMillis).problem())
+                .orElseThrow()
+                .reason();
     }
 
     private ShardList list(String id) {
-        return cluster.state().shardsOf(PAYMENTS, id, cluster.member(PAYMENTS, id).incarnation()).orElseThrow();
+        return cluster.state()
+                .shardsOf(PAYMENTS, id, cluster.member(PAYMENTS, id).incarnation())
+                .orElseThrow();
     }
 
     private Result report(String id, int capacity, List<Grant> released) {
-        return cluster.apply(new Command.ReportShards(PAYMENTS, id, cluster.member(PAYMENTS, id).incarnation(), capacity, released));
+        return cluster.apply(new Command.ReportShards(
+                PAYMENTS, id, cluster.member(PAYMENTS, id).incarnation(), capacity, released));
     }
 
     private String join(int capacity) {
@@ -120,7 +126,9 @@ class ShardsTest {
         rest(20);
         assertBalanced();
         assertThat(moves).isEqualTo(share);
-        assertThat(cluster.view(PAYMENTS)).as("a change of shards is not a view").isEqualTo(view + 2);
+        assertThat(cluster.view(PAYMENTS))
+                .as("a change of shards is not a view")
+                .isEqualTo(view + 2);
     }
 
     /** Of ten pods, in the order in which they join (+) and leave (-). */
@@ -150,7 +158,8 @@ class ShardsTest {
     @Test
     void aDrainedMemberKeepsItsShardsOnlyIfNobodyElseCanTakeThem() {
         settled(1, 4);
-        cluster.apply(new Command.Amend(PAYMENTS, "m1", OptionalLong.empty(), List.of(new Command.Amendment.Drained(true))));
+        cluster.apply(
+                new Command.Amend(PAYMENTS, "m1", OptionalLong.empty(), List.of(new Command.Amendment.Drained(true))));
         rest(1);
         assertThat(list("m1").kept()).hasSize(4);
 
@@ -179,7 +188,8 @@ class ShardsTest {
     void anOwnerMayWriteUntilItReleasesItsShard() {
         settled(1, 1);
         Grant grant = list("m1").kept().getFirst();
-        Command write = new Command.IfOwner(PAYMENTS, grant, new Command.KvPut("default/k", new byte[1], new KvCondition.Always()));
+        Command write = new Command.IfOwner(
+                PAYMENTS, grant, new Command.KvPut("default/k", new byte[1], new KvCondition.Always()));
         cluster.apply(new Command.PutShards(PAYMENTS, 2));
         assertThat(cluster.apply(write)).isInstanceOf(Result.Written.class);
 
@@ -192,14 +202,18 @@ class ShardsTest {
     @Test
     void aSnapshotKeepsEverythingAndABackupKeepsTheCount() {
         settled(2, 9);
-        cluster.apply(new Command.MoveShards(PAYMENTS, List.of(new Command.Move(cluster.member(PAYMENTS, "m2").incarnation(), List.of(0)))));
+        cluster.apply(new Command.MoveShards(
+                PAYMENTS,
+                List.of(new Command.Move(cluster.member(PAYMENTS, "m2").incarnation(), List.of(0)))));
         ShardList before = list("m1");
         assertThat(before.recalled()).hasSize(1);
 
         cluster.restart();
         assertThat(list("m1")).isEqualTo(before);
 
-        ShardSummary restored = Restoration.of(cluster.state(), new UUID(3, 4), 1, 0).shardSummary(PAYMENTS).orElseThrow();
+        ShardSummary restored = Restoration.of(cluster.state(), new UUID(3, 4), 1, 0)
+                .shardSummary(PAYMENTS)
+                .orElseThrow();
         assertThat(List.of(restored.count(), restored.owned())).containsExactly(9, 0);
     }
 

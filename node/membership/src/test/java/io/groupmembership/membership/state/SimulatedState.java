@@ -82,7 +82,8 @@ public final class SimulatedState {
 
     private static MembershipState.Rules rules(Mutation mutation) {
         return new MembershipState.Rules(
-                tables -> new MutantMembers(tables, mutation), tables -> new NodeRules(tables) {
+                tables -> new MutantMembers(tables, mutation),
+                tables -> new NodeRules(tables) {
                     @Override
                     void booted(NodeRecord node, Applying applying) {
                         if (mutation.bootKeepsEpoch()) {
@@ -117,7 +118,9 @@ public final class SimulatedState {
                         }
                         return result;
                     }
-                }, KeyRules::new, tables -> mutation.shardMistake().rules(tables));
+                },
+                KeyRules::new,
+                tables -> mutation.shardMistake().rules(tables));
     }
 
     private static final class MutantMembers extends MemberRules {

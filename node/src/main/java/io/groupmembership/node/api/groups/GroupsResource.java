@@ -2,7 +2,6 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.GroupView;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.StrictJson;
@@ -15,7 +14,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
@@ -50,7 +48,8 @@ public class GroupsResource {
                 http,
                 reads.read(http, GroupsResource::groups)
                         .thenCompose(groups -> bodies.unshared(
-                                groups.groups().size(), json -> StrictJson.mapper().writeValue(json, groups))));
+                                groups.groups().size(),
+                                json -> StrictJson.mapper().writeValue(json, groups))));
     }
 
     private static Groups groups(MembershipState state) {

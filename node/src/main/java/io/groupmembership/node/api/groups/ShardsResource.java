@@ -1,50 +1,50 @@
 package io.groupmembership.node.api.groups;
 
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.StrictJson;
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.protocol.api.ShardSettings;
-import io.groupmembership.protocol.api.ShardReport;
-import io.groupmembership.membership.ShardMap;
-import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
-import io.vertx.ext.web.RoutingContext;
-import io.groupmembership.membership.Result;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.Problems;
-import jakarta.ws.rs.PathParam;
-import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
-import jakarta.ws.rs.PUT;
-import jakarta.ws.rs.POST;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import jakarta.ws.rs.core.MediaType;
-import java.util.List;
-import io.groupmembership.protocol.Limits;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.protocol.lease.Grant;
-import jakarta.ws.rs.GET;
-import jakarta.ws.rs.Consumes;
-import java.util.concurrent.CompletionStage;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
-import java.util.ArrayList;
-import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import io.groupmembership.node.http.Incarnations;
-import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
-import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import io.groupmembership.node.http.LargeAnswers;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardReport;
+import io.groupmembership.protocol.api.ShardSettings;
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.protocol.lease.Grant;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.jspecify.annotations.Nullable;
 
 /** The shards of a group. {@code WatchRoutes} serves the stream of a member's own. */
 @Path("/v1/namespaces/{namespace}/groups/{group}")
@@ -78,18 +78,22 @@ public class ShardsResource {
             description = "The table",
             content = @Content(schema = @Schema(implementation = ShardTable.class)))
     public CompletionStage<Response> shards(
-            @PathParam("namespace") String namespace, @PathParam("group") String groupName, @Context RoutingContext http) {
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         if (QueryParameters.isTrue(http, "summary")) {
             return reads.read(http, state -> state.shardSummary(group).orElse(ShardSummary.NONE))
-                    .thenApply(summary -> Response.ok(summary.describe(System.currentTimeMillis(), null)).build());
+                    .thenApply(summary -> Response.ok(summary.describe(System.currentTimeMillis(), null))
+                            .build());
         }
         return LargeAnswers.of(
                 http,
                 reads.read(http, state -> state.shards(group).orElse(ShardMap.NONE))
                         .thenCompose(map -> bodies.unshared(
                                 map.summary().takers().size() + map.summary().count() / 16,
-                                json -> StrictJson.mapper().writeValue(json, map.describe(System.currentTimeMillis())))));
+                                json -> StrictJson.mapper()
+                                        .writeValue(json, map.describe(System.currentTimeMillis())))));
     }
 
     @PUT
@@ -108,7 +112,9 @@ public class ShardsResource {
     @APIResponse(responseCode = "409", ref = "Conflict")
     @APIResponse(responseCode = "507", ref = "Full")
     public CompletionStage<ShardSettings> putShards(
-            @PathParam("namespace") String namespace, @PathParam("group") String groupName, @Context RoutingContext http) {
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         ShardSettings settings = CollectedBody.json(http, ShardSettings.class);
         int count = upTo("count", settings.count(), Limits.SHARDS);

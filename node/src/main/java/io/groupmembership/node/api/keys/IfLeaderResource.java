@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.api.KeyVersion;
 import io.vertx.ext.web.RoutingContext;
@@ -103,6 +103,7 @@ public class IfLeaderResource {
     private static Optional<KeyWrites.Fence> leader(String namespace, String group, String token) {
         GroupKey key = ResourceNames.group(namespace, group);
         long number = ResourceNames.token(token);
-        return Optional.of(new KeyWrites.Fence(group + ":" + number, write -> new Command.IfLeader(key, number, write)));
+        return Optional.of(
+                new KeyWrites.Fence(group + ":" + number, write -> new Command.IfLeader(key, number, write)));
     }
 }

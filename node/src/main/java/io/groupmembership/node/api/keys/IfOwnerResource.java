@@ -1,10 +1,10 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.api.KeyVersion;
+import io.groupmembership.protocol.lease.Grant;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.PUT;

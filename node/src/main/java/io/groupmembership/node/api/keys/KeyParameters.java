@@ -9,11 +9,12 @@ import java.util.List;
 /** Checks the parameters of requests for keys. Throws a problem that names the invalid one. */
 public final class KeyParameters {
     /** What users try first. Ignoring one would make a write unconditional that is meant to be conditional. */
-    private static final List<String> MISTAKEN_CONDITIONS = List.of("incarnation", "if-leader", "ifLeader", "if-owner", "ifOwner");
+    private static final List<String> MISTAKEN_CONDITIONS =
+            List.of("incarnation", "if-leader", "ifLeader", "if-owner", "ifOwner");
 
     private static final String USE_THE_PATH = "is not a condition on a key: to write only as the leader of a group,"
             + " use the path /v1/namespaces/NAMESPACE/groups/GROUP/if-leader/TOKEN/kv/KEY, or if-owner/SHARD/TOKEN"
- + " for the owner of a shard; for a version, use If-Match";
+            + " for the owner of a shard; for a version, use If-Match";
 
     private KeyParameters() {}
 

@@ -1,8 +1,6 @@
 package io.groupmembership.node.api.keys;
 
-import java.util.function.Function;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.Refusals;
@@ -24,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Puts and deletes keys, with the conditions of the request. */
 @ApplicationScoped

@@ -1,6 +1,5 @@
 package io.groupmembership.node.api.members;
 
-import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.FormatLevel;
@@ -10,6 +9,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;

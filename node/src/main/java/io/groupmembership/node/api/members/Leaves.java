@@ -1,6 +1,5 @@
 package io.groupmembership.node.api.members;
 
-import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
@@ -10,6 +9,7 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
+import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.raft.replica.Replica;

@@ -32,7 +32,16 @@ public final class FieldLimits {
 
     static void addTo(OpenAPI api) {
         Map<String, Schema> schemas = api.getComponents().getSchemas();
-        List.of("JoinRequest", "AmendRequest", "BatchJoinRequest", "EvidenceRequest", "Ended", "Policy", "ShardSettings", "ShardReport", "Released")
+        List.of(
+                        "JoinRequest",
+                        "AmendRequest",
+                        "BatchJoinRequest",
+                        "EvidenceRequest",
+                        "Ended",
+                        "Policy",
+                        "ShardSettings",
+                        "ShardReport",
+                        "Released")
                 .forEach(name -> in(schemas, name)
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));

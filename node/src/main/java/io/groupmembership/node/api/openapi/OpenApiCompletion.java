@@ -46,9 +46,7 @@ public final class OpenApiCompletion implements OASFilter {
                     "NotLeader",
                     "`not-leader`: the token does not lead the group. `older-node`: a node does not know format level 5,"
                             + " or holds the cluster below it. Nothing was changed"),
-            Map.entry(
-                    "NotOwner",
-                    "`not-owner`: the token does not own the shard. Nothing was changed"),
+            Map.entry("NotOwner", "`not-owner`: the token does not own the shard. Nothing was changed"),
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
                     "TooEarly",
@@ -164,7 +162,8 @@ public final class OpenApiCompletion implements OASFilter {
                 .operationId("watchOwnShards")
                 .addTag("watch")
                 .summary("A stream of a member's shards")
-                .description("For agents. Each event has the whole list. It ends the member's earlier stream at this node.")
+                .description(
+                        "For agents. Each event has the whole list. It ends the member's earlier stream at this node.")
                 .parameters(path.getPOST().getParameters())
                 .responses(OASFactory.createAPIResponses()
                         .addAPIResponse(

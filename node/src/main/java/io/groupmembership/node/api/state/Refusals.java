@@ -56,7 +56,8 @@ public final class Refusals {
                 Problems.full("too-many-shards", "all groups of a cluster together may have " + number + " shards");
             case NOT_OWNER -> Problems.conflict("not-owner", "this token does not own the shard: nothing was changed");
             case NO_LEASE ->
-                Problems.conflict("no-lease", "only a member with the heartbeat mode udp has a lease, and can own shards");
+                Problems.conflict(
+                        "no-lease", "only a member with the heartbeat mode udp has a lease, and can own shards");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");

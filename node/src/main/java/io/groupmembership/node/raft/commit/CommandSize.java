@@ -20,7 +20,10 @@ final class CommandSize {
             case Command.IfLeader leader -> 160 + estimate(leader.write());
             case Command.IfOwner owner -> 176 + estimate(owner.write());
             case Command.MoveShards move ->
-                128 + move.moves().stream().mapToInt(one -> 12 + 3 * one.shards().size()).sum();
+                128
+                        + move.moves().stream()
+                                .mapToInt(one -> 12 + 3 * one.shards().size())
+                                .sum();
             case Command.ReportShards report -> 416 + 12 * report.released().size();
             case Command.Leave leave -> 64 + leave.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();

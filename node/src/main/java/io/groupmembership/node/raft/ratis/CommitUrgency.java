@@ -43,7 +43,9 @@ public final class CommitUrgency {
     }
 
     private static boolean changesKey(Request request) {
-        return request.command() instanceof Command.KvWrite || request.command() instanceof Command.IfLeader || request.command() instanceof Command.IfOwner;
+        return request.command() instanceof Command.KvWrite
+                || request.command() instanceof Command.IfLeader
+                || request.command() instanceof Command.IfOwner;
     }
 
     /** Somebody is about to wait for a commit. */

@@ -1,7 +1,6 @@
 package io.groupmembership.e2e.leaders;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.ConcurrentHashMap;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
@@ -75,7 +75,8 @@ public final class Candidates implements Started.Part {
     /** The applications that have joined so far take shards too. */
     public void divide(int count) throws IOException, InterruptedException {
         shards = count;
-        assertThat(node().put(group.path() + "/shards", Map.of("count", count)).status()).isEqualTo(200);
+        assertThat(node().put(group.path() + "/shards", Map.of("count", count)).status())
+                .isEqualTo(200);
         agents.forEach(owners::add);
     }
 

@@ -1,17 +1,18 @@
 package io.groupmembership.e2e.leaders;
 
-import java.net.URI;
 import io.groupmembership.protocol.client.Shards;
-import java.util.Set;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
+import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
 /** Applications that take the shards of one group, and check each start against all others. */
 public final class ShardOwners {
     private final List<Owner> all = new CopyOnWriteArrayList<>();
@@ -63,7 +64,8 @@ public final class ShardOwners {
     private synchronized void begins(Owner owner, int shard, long token) {
         long nowNanos = System.nanoTime();
         List<String> rivals = all.stream()
-                .filter(other -> !other.equals(owner) && other.shards().token(shard).isPresent())
+                .filter(other ->
+                        !other.equals(owner) && other.shards().token(shard).isPresent())
                 .map(other -> other.name)
                 .toList();
         if (owner.shards().token(shard).isEmpty()) {
@@ -72,10 +74,12 @@ public final class ShardOwners {
         long before = tokens.getOrDefault(shard, 0L);
         tokens.put(shard, token);
         if (!rivals.isEmpty() || token < before) {
-            violations.add(owner.name + " starts shard " + shard + " with token " + token + " after " + before + ", beside " + rivals);
+            violations.add(owner.name + " starts shard " + shard + " with token " + token + " after " + before
+                    + ", beside " + rivals);
         }
         handovers += token > before ? 1 : 0;
-        Optional.ofNullable(stoppedNanos.remove(shard)).ifPresent(nanos -> gaps.add(Duration.ofNanos(nowNanos - nanos)));
+        Optional.ofNullable(stoppedNanos.remove(shard))
+                .ifPresent(nanos -> gaps.add(Duration.ofNanos(nowNanos - nanos)));
     }
 
     private synchronized void ends(int shard) {

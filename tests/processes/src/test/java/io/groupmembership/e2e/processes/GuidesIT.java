@@ -103,7 +103,8 @@ class GuidesIT {
     @Test
     void commandsAndPythonProgramsDivideShards() throws Exception {
         Path page = DOCS.resolve("shards.md");
-        assertThat(Files.readAllLines(ManualFile.save(page, "shards.py", directory))).hasSizeLessThan(50);
+        assertThat(Files.readAllLines(ManualFile.save(page, "shards.py", directory)))
+                .hasSizeLessThan(50);
 
         type(page, "One process for each shard", "In your own code");
     }

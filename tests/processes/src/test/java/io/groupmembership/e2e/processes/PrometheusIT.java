@@ -89,7 +89,16 @@ class PrometheusIT {
                 "--metadata",
                 "prometheus.io/port=" + prometheus.url().getPort());
         assertThat(agent.incarnation()).isPositive();
-        assertThat(GmRun.of(directory, as(certificates, "admin"), "shards", "payments", "--count", "1", "--server", cluster.urls()).status())
+        assertThat(GmRun.of(
+                                directory,
+                                as(certificates, "admin"),
+                                "shards",
+                                "payments",
+                                "--count",
+                                "1",
+                                "--server",
+                                cluster.urls())
+                        .status())
                 .isZero();
 
         // then the member is scraped, once, though each node names it
@@ -108,7 +117,9 @@ class PrometheusIT {
                         traces.contain("POST /v1/namespaces/{namespace}/groups/{group}/members", "gm-node", "node-"));
 
         // and each figure that an alert or the documentation names is there
-        await("the shards are reported").atMost(ProcessCluster.LIMIT).until(() -> !prometheus.query("gm_shards_problem").isEmpty());
+        await("the shards are reported")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> !prometheus.query("gm_shards_problem").isEmpty());
         JsonNode rules = prometheus.rules();
         assertThat(rules).hasSizeGreaterThan(10);
         for (String figure : figures(rules)) {

@@ -1,30 +1,31 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.net.URI;
-import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import io.groupmembership.e2e.client.Started;
-import java.util.Objects;
-import io.groupmembership.e2e.client.Nodes;
-import java.util.Map;
-import java.util.Locale;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashMap;
-import io.groupmembership.e2e.client.Group;
-import io.groupmembership.testing.FreePorts;
-import java.nio.file.Files;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.time.Duration;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterEach;
 import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.leaders.ShardOwners;
 import io.groupmembership.e2e.leaders.ShardOwners.Owner;
+import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents divide shards among Java applications, and among commands. */
 @Tag("long")
@@ -65,7 +66,8 @@ class ShardsIT {
     }
 
     private static Group group(String name, int shards) throws Exception {
-        assertThat(gm("shards", name, "--count", Integer.toString(shards)).status()).isZero();
+        assertThat(gm("shards", name, "--count", Integer.toString(shards)).status())
+                .isZero();
         return new Group(cluster, name).withPolicy(POLICY);
     }
 
@@ -81,11 +83,17 @@ class ShardsIT {
     }
 
     private static void awaitShards(Owner owner, int count) {
-        await().atMost(Nodes.LIMIT).pollInterval(Duration.ofMillis(10)).until(() -> owner.started().size(), size -> size == count);
+        await().atMost(Nodes.LIMIT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> owner.started().size(), size -> size == count);
     }
 
     private static void drain(Group group, String id, boolean drained) throws Exception {
-        assertThat(cluster.apis().getFirst().post(group.member(id), Map.of("drained", drained)).status()).isEqualTo(200);
+        assertThat(cluster.apis()
+                        .getFirst()
+                        .post(group.member(id), Map.of("drained", drained))
+                        .status())
+                .isEqualTo(200);
     }
 
     @Test
@@ -95,7 +103,9 @@ class ShardsIT {
         Owner b = application(group, "b");
         awaitShards(a, 128);
         awaitShards(b, 128);
-        assertThat(gm("shards", "java").out()).contains("256 of 256 shards owned").containsPattern("\\na .* 128 ");
+        assertThat(gm("shards", "java").out())
+                .contains("256 of 256 shards owned")
+                .containsPattern("\\na .* 128 ");
         String owner = a.shards().tokenOf("user-1").isPresent() ? "a" : "b";
         assertThat(gm("shards", "java", "--key", "user-1").out()).containsPattern("user-1 +228 +" + owner);
 
@@ -160,7 +170,8 @@ class ShardsIT {
             List<String> words = List.of(line.split(" ", -1));
             assertThat(words.getFirst()).as(line).isEqualTo("start");
             List<String> before = starts.put(words.get(1), words.subList(2, 5));
-            assertThat(Long.parseLong(words.get(2))).isGreaterThanOrEqualTo(before == null ? 1 : Long.parseLong(before.getFirst()));
+            assertThat(Long.parseLong(words.get(2)))
+                    .isGreaterThanOrEqualTo(before == null ? 1 : Long.parseLong(before.getFirst()));
         }
         return starts;
     }
@@ -168,7 +179,10 @@ class ShardsIT {
     private static void awaitCommands(Path log, String member, long count) {
         await(member + " runs " + count)
                 .atMost(Nodes.LIMIT)
-                .until(() -> starts(log).values().stream().filter(start -> start.get(1).equals(member)).count() == count);
+                .until(() -> starts(log).values().stream()
+                                .filter(start -> start.get(1).equals(member))
+                                .count()
+                        == count);
     }
 
     @Test
@@ -180,7 +194,9 @@ class ShardsIT {
         awaitCommands(log, "b", 2);
 
         Map<String, List<String>> before = starts(log);
-        ProcessHandle.of(Long.parseLong(Objects.requireNonNull(before.get("0")).get(2))).orElseThrow().destroyForcibly();
+        ProcessHandle.of(Long.parseLong(Objects.requireNonNull(before.get("0")).get(2)))
+                .orElseThrow()
+                .destroyForcibly();
         await("it starts again").atMost(Nodes.LIMIT).until(() -> !starts(log).equals(before));
         assertThat(starts(log)).containsEntry("1", before.get("1")).containsEntry("3", before.get("3"));
 
@@ -208,6 +224,8 @@ class ShardsIT {
         assertThat(gm("shards", "many").out()).contains("256 of 300 shards owned", "add members");
         agent("a").terminate();
         assertThat(agent("a").exitStatus()).isZero();
-        assertThat(starts(log).values()).noneMatch(start -> ProcessHandle.of(Long.parseLong(start.get(2))).isPresent());
+        assertThat(starts(log).values())
+                .noneMatch(
+                        start -> ProcessHandle.of(Long.parseLong(start.get(2))).isPresent());
     }
 }
