@@ -19,14 +19,14 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdmain"
 )
 
-var parts = []string{"speed", "members", "failover", "lock"}
+var parts = []string{"speed", "members", "failover", "lock", "shards"}
 
 type settings struct {
-	gm, before, java, zooKeeper string
-	turn, warmUp                time.Duration
-	rounds                      int
-	parts                       []string
-	onlyCheck                   bool
+	gm, before, java, zooKeeper, helix string
+	turn, warmUp                       time.Duration
+	rounds                             int
+	parts                              []string
+	onlyCheck                          bool
 }
 
 func main() {
@@ -65,6 +65,7 @@ func parse(arguments []string) (settings, error) {
 	flags.StringVar(&with.before, "before", "", "the launcher of another build")
 	flags.StringVar(&with.java, "java", "", "the Java for ZooKeeper")
 	flags.StringVar(&with.zooKeeper, "zookeeper", "", "the directory of ZooKeeper's jars")
+	flags.StringVar(&with.helix, "helix", "", "the directory of Helix's jars")
 	flags.BoolVar(&with.onlyCheck, "check", false, "only check the arguments")
 	flags.IntVar(&with.rounds, "rounds", 5, "the number of turns")
 	seconds := flags.Float64("seconds", 2, "the length of a turn")
@@ -135,6 +136,9 @@ func compare(with settings) error {
 	}
 	if err == nil && slices.Contains(with.parts, "failover") {
 		err = compareFailover(with.rounds, gm, etcd, zooKeeper)
+	}
+	if err == nil && slices.Contains(with.parts, "shards") {
+		err = compareShards(here, gm, zooKeeper, with)
 	}
 	return err
 }

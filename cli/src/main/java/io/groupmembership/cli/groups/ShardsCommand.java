@@ -19,17 +19,25 @@ import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows who owns which shard of a group, finds the owner of a key, or sets the number of shards. */
-@Command(name = "shards", description = "Show who owns a group's shards, or set their number.")
+@Command(
+        name = "shards",
+        description = "Show who owns a group's shards, or set their number.",
+        preprocessor = ShardsCommand.KeyAlias.class)
 public final class ShardsCommand implements Callable<Integer> {
     private static final int MAX_RANGES = 8;
 
@@ -57,7 +65,10 @@ public final class ShardsCommand implements Callable<Integer> {
                     + " first, because keys get other shards.")
     private Optional<Integer> count = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Show the shard of this key, and its owner.")
+    @Option(
+            names = "--owner-of",
+            paramLabel = "KEY",
+            description = "Show the shard of this key, and its owner. Without --certificate, --key means the same.")
     private Optional<String> key = Optional.empty();
 
     private record KeyOwner(
@@ -65,6 +76,19 @@ public final class ShardsCommand implements Callable<Integer> {
             int shard,
             @Nullable String memberId,
             @Nullable String address) {}
+
+    /** In all commands, --key is the key of --certificate. Without that option it can only mean --owner-of. */
+    static final class KeyAlias implements IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's signature
+        public boolean preprocess(
+                Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+            if (arguments.stream().noneMatch(argument -> argument.startsWith("--certificate"))) {
+                arguments.replaceAll(argument -> argument.replaceFirst("^--key(?==|$)", "--owner-of"));
+            }
+            return false;
+        }
+    }
 
     public ShardsCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -75,7 +99,7 @@ public final class ShardsCommand implements Callable<Integer> {
         String path = ApiPath.shards(namespace.namespace(), group);
         if (count.isPresent()) {
             if (key.isPresent()) {
-                throw new CliFailure(ExitCode.USAGE, "--key can't be combined with --count");
+                throw new CliFailure(ExitCode.USAGE, "--count can't be combined with --key or --owner-of");
             }
             byte[] body = send(repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
             invocation

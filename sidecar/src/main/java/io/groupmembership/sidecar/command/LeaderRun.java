@@ -31,7 +31,6 @@ final class LeaderRun {
     private final Launch launch;
     private final StatusBoard board;
     private final Readers.Reader reader;
-    private final Keeper keeper;
     private final long token;
     private final KeptDeadline deadline;
     private final ChildCommand command;
@@ -46,7 +45,6 @@ final class LeaderRun {
         this.launch = launch;
         this.board = board;
         this.reader = reader;
-        this.keeper = keeper;
         this.token = lead.token();
         this.deadline = new KeptDeadline(board, launch.errors(), keeper, leaseEnd(lead));
         this.command = launch.start(

@@ -110,7 +110,7 @@ public final class OwnShards {
                 board.wake();
                 try {
                     while (!disconnected
-                            && asking == ownership
+                            && asking.equals(ownership)
                             && endNanos - board.nanos() > 0
                             && !asking.hasNews(reader, after, promiseEndsNanos(), board.nanos())) {
                         board.awaitNews(board.version(), endNanos - board.nanos());
@@ -118,7 +118,7 @@ public final class OwnShards {
                 } finally {
                     open.remove(this);
                 }
-                boolean promises = asking == ownership && !disconnected;
+                boolean promises = asking.equals(ownership) && !disconnected;
                 return asking.answer(reader, promises ? promiseEndsNanos() : board.nanos(), board.nanos());
             }
         }

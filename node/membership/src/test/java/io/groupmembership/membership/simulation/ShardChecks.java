@@ -42,7 +42,7 @@ final class ShardChecks {
             for (ShardWorker rival : agent.workers) {
                 rival.work.forEach((other, work) -> {
                     boolean overlaps = other.shard() == grant.shard() || work.count() != count;
-                    if (overlaps && rival.isWorking(work) && !(rival == worker && other.equals(grant))) {
+                    if (overlaps && rival.isWorking(work) && !(rival.equals(worker) && other.equals(grant))) {
                         throw new Violation("two owners: " + worker.name() + " begins " + grant + " of " + count
                                 + ", and " + rival.name() + " works on " + other + " of " + work.count());
                     }

@@ -55,9 +55,13 @@ class ShardsIT {
     }
 
     @AfterEach
-    void end() {
-        agents.values().forEach(AgentProcess::end);
+    void end() throws InterruptedException {
         owners.end();
+        for (AgentProcess agent : agents.values()) {
+            // not by force, which would leave the commands' daemons behind
+            agent.terminate();
+            agent.exitStatus();
+        }
         assertThat(owners.newViolations()).isEmpty();
     }
 
@@ -203,7 +207,7 @@ class ShardsIT {
         agent("a").signal(Signal.STOP);
         awaitCommands(log, "b", 4);
         agent("a").signal(Signal.CONT);
-        agent("b").kill();
+        agent("b").signal(Signal.KILL);
         awaitCommands(log, "a", 4);
 
         commands(group, "c");

@@ -1,0 +1,111 @@
+import io.groupmembership.protocol.client.Shards;
+import java.net.URI;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.helix.HelixManager;
+import org.apache.helix.HelixManagerFactory;
+import org.apache.helix.InstanceType;
+import org.apache.helix.NotificationContext;
+import org.apache.helix.manager.zk.ZKHelixAdmin;
+import org.apache.helix.model.LeaderStandbySMD;
+import org.apache.helix.model.Message;
+import org.apache.helix.model.builder.HelixConfigScopeBuilder;
+import org.apache.helix.model.HelixConfigScope.ConfigScopeProperty;
+import org.apache.helix.participant.statemachine.StateModel;
+import org.apache.helix.participant.statemachine.StateModelFactory;
+import org.apache.helix.participant.statemachine.StateModelInfo;
+import org.apache.helix.participant.statemachine.Transition;
+
+/**
+ * The worker of {@code gm bench peers shards}. It prints the shards on which it may work whenever they change, and after
+ * a pause. Arguments: {@code COUNT gm}, {@code COUNT helix SERVERS CLUSTER ID} or {@code COUNT controller SERVERS CLUSTER}.
+ */
+public final class Sharder {
+    private static final String MODEL = "LeaderStandby";
+    private static final Set<Integer> LED = ConcurrentHashMap.newKeySet();
+
+    public static void main(String[] arguments) throws Exception {
+        int count = Integer.parseInt(arguments[0]);
+        IntPredicate owns = switch (arguments[1]) {
+            case "gm" -> gm();
+            case "helix" -> helix(arguments[2], arguments[3], arguments[4]);
+            default -> controller(arguments[2], arguments[3], count);
+        };
+        String before = null;
+        for (long lookedNanos = System.nanoTime(); ; Thread.sleep(10)) {
+            boolean wasPaused = System.nanoTime() - lookedNanos > 1_000_000_000;
+            lookedNanos = System.nanoTime();
+            String now = IntStream.range(0, count).filter(owns).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+            if (wasPaused || !now.equals(before)) {
+                System.out.println("owns " + now);
+            }
+            before = now;
+        }
+    }
+
+    private static IntPredicate gm() {
+        Shards shards = Shards.of(URI.create(System.getenv("GM_AGENT")), new Shards.Handler() {
+            @Override
+            public void start(int shard, long token) {}
+
+            @Override
+            public void stop(int shard) {}
+        });
+        Runtime.getRuntime().addShutdownHook(new Thread(shards::close));
+        return shard -> shards.token(shard).isPresent();
+    }
+
+    private static IntPredicate helix(String servers, String cluster, String id) throws Exception {
+        HelixManager manager = HelixManagerFactory.getZKHelixManager(cluster, id, InstanceType.PARTICIPANT, servers);
+        manager.getStateMachineEngine().registerStateModelFactory(MODEL, new StateModelFactory<Partition>() {
+            @Override
+            public Partition createNewStateModel(String resource, String partition) {
+                return new Partition(Integer.parseInt(partition.substring(partition.lastIndexOf('_') + 1)));
+            }
+        });
+        manager.connect();
+        Runtime.getRuntime().addShutdownHook(new Thread(manager::disconnect));
+        return LED::contains;
+    }
+
+    /** One replica of a model that allows one leader: the usual way to get one owner. */
+    private static IntPredicate controller(String servers, String cluster, int count) throws Exception {
+        ZKHelixAdmin admin = new ZKHelixAdmin(servers);
+        admin.addCluster(cluster);
+        admin.setConfig(
+                new HelixConfigScopeBuilder(ConfigScopeProperty.CLUSTER).forCluster(cluster).build(),
+                Map.of("allowParticipantAutoJoin", "true"));
+        admin.addStateModelDef(cluster, MODEL, LeaderStandbySMD.build());
+        admin.addResource(cluster, "work", count, MODEL, "FULL_AUTO");
+        admin.rebalance(cluster, "work", 1);
+        HelixManagerFactory.getZKHelixManager(cluster, "controller", InstanceType.CONTROLLER, servers).connect();
+        return _ -> false;
+    }
+
+    @StateModelInfo(initialState = "OFFLINE", states = {"LEADER", "STANDBY"})
+    public static final class Partition extends StateModel {
+        private final int shard;
+
+        Partition(int shard) {
+            this.shard = shard;
+        }
+
+        @Transition(from = "*", to = "*")
+        public void change(Message message, NotificationContext context) {
+            if (message.getToState().equals("LEADER")) {
+                LED.add(shard);
+            } else {
+                reset();
+            }
+        }
+
+        @Override
+        public void reset() {
+            LED.remove(shard);
+        }
+    }
+}
