@@ -140,7 +140,7 @@ final class MovePlan {
             }
         };
         settled.forEach(sortIn);
-        int budget = Math.max(1, map.summary().count() / PARTS) - map.summary().recalled();
+        int budget = Math.ceilDiv(map.summary().count(), PARTS) - map.summary().recalled();
         while (budget-- > 0
                 && !heirs.isEmpty()
                 && !givers.isEmpty()

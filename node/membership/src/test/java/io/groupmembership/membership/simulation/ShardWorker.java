@@ -141,7 +141,8 @@ abstract class ShardWorker extends Actor {
                     begin(grant, latest.count(), latest.untilNanos());
                 }
             }
-            done = stopping.isEmpty() && acknowledges ? latest.version() : done;
+            // in the end all acknowledge, because otherwise the balance takes ten leases
+            done = stopping.isEmpty() && (acknowledges || simulation.isCalm()) ? latest.version() : done;
         }
     }
 
