@@ -41,6 +41,8 @@ class PageIT {
             NodeApi node = cluster.apis().getFirst();
             assertThat(node.post(group.members(), stays).status()).isEqualTo(201);
             AgentProcess agent = AgentProcess.join(directory, cluster.urls(), group.name(), "worker-1");
+            assertThat(node.put(group.path() + "/shards", Map.of("count", 8)).status())
+                    .isEqualTo(200);
             Chromium page = Chromium.start(directory);
 
             // when
@@ -49,7 +51,7 @@ class PageIT {
             // then
             shows(page, "#decides", "The cluster is working");
             shows(page, "#changes .row", "worker-1 joined");
-            shows(page, "#groups", "payments");
+            shows(page, "#groups", "payments 0/8 shards");
             shows(page, "#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
 
