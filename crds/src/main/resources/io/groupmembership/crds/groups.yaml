@@ -228,6 +228,7 @@ spec:
                 shards:
                   type: object
                   description: The shards in numbers. Absent unless the spec has shards.
+                  required: [count, owned, moving, takers, least, most, summary]
                   properties:
                     count:
                       type: integer

@@ -159,7 +159,8 @@ class SchemaFormTest {
         assertThat(columns(CrdYaml.cluster(), 0))
                 .containsExactly("Desired", "Ready", "Leader", "Groups", "Members", "Age");
         assertThat(columns(CrdYaml.cluster(), 1)).containsExactly("Term", "Image", "Reason");
-        assertThat(columns(CrdYaml.group(), 0)).containsExactly("Members", "View", "Leader", "Changed", "Age");
+        assertThat(columns(CrdYaml.group(), 0))
+                .containsExactly("Members", "View", "Leader", "Changed", "Age", "Shards");
         assertThat(columns(CrdYaml.group(), 1)).containsExactly("Cluster", "Service", "LeaderService");
     }
 

@@ -82,7 +82,9 @@ public final class OwnShards {
         public void disconnected() {
             synchronized (board) {
                 disconnected = true;
-                open.remove(this);
+                if (open.remove(this) && open.isEmpty()) {
+                    isListening = false;
+                }
                 board.wake();
             }
         }
