@@ -28,23 +28,39 @@ public final class Sharder {
     private static final String MODEL = "LeaderStandby";
     private static final Set<Integer> LED = ConcurrentHashMap.newKeySet();
 
+    private static int count;
+    private static volatile IntPredicate owns = _ -> false;
+    private static String printed = "none";
+
     public static void main(String[] arguments) throws Exception {
-        int count = Integer.parseInt(arguments[0]);
-        IntPredicate owns = switch (arguments[1]) {
+        count = Integer.parseInt(arguments[0]);
+        owns = switch (arguments[1]) {
             case "gm" -> gm();
             case "helix" -> helix(arguments[2], arguments[3], arguments[4]);
-            default -> controller(arguments[2], arguments[3], count);
+            default -> controller(arguments[2], arguments[3]);
         };
-        String before = null;
         for (long lookedNanos = System.nanoTime(); ; Thread.sleep(10)) {
             boolean wasPaused = System.nanoTime() - lookedNanos > 1_000_000_000;
             lookedNanos = System.nanoTime();
-            String now = IntStream.range(0, count).filter(owns).mapToObj(Integer::toString).collect(Collectors.joining(" "));
-            if (wasPaused || !now.equals(before)) {
-                System.out.println("owns " + now);
-            }
-            before = now;
+            print(wasPaused);
         }
+    }
+
+    /** Each stop prints before it returns, or the next owner would seem to overlap. */
+    private static synchronized void print(boolean evenIfSame) {
+        String now = IntStream.range(0, count).filter(owns).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        if (evenIfSame || !now.equals(printed)) {
+            System.out.println("owns " + now);
+        }
+        printed = now;
+    }
+
+    private static void atExit(Runnable leave) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            owns = _ -> false;
+            print(false);
+            leave.run();
+        }));
     }
 
     private static IntPredicate gm() {
@@ -53,9 +69,11 @@ public final class Sharder {
             public void start(int shard, long token) {}
 
             @Override
-            public void stop(int shard) {}
+            public void stop(int shard) {
+                print(false);
+            }
         });
-        Runtime.getRuntime().addShutdownHook(new Thread(shards::close));
+        atExit(shards::close);
         return shard -> shards.token(shard).isPresent();
     }
 
@@ -68,12 +86,12 @@ public final class Sharder {
             }
         });
         manager.connect();
-        Runtime.getRuntime().addShutdownHook(new Thread(manager::disconnect));
+        atExit(manager::disconnect);
         return LED::contains;
     }
 
     /** One replica of a model that allows one leader: the usual way to get one owner. */
-    private static IntPredicate controller(String servers, String cluster, int count) throws Exception {
+    private static IntPredicate controller(String servers, String cluster) throws Exception {
         ZKHelixAdmin admin = new ZKHelixAdmin(servers);
         admin.addCluster(cluster);
         admin.setConfig(
@@ -105,7 +123,9 @@ public final class Sharder {
 
         @Override
         public void reset() {
-            LED.remove(shard);
+            if (LED.remove(shard)) {
+                print(false);
+            }
         }
     }
 }
