@@ -3,7 +3,6 @@ package io.groupmembership.node.api.groups;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
@@ -114,9 +113,7 @@ public class GroupResource {
         GroupKey group = ResourceNames.group(namespace, groupName);
         return writes.propose(http, List.of(namespace, groupName), _ -> {}, new Command.DeleteGroup(group))
                 .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
+                    Refusals.accepted(result);
                     return Response.noContent().build();
                 });
     }

@@ -7,7 +7,6 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Refusals;
@@ -75,9 +74,7 @@ class Policies {
             Optional<Request.IdempotencyKey> key, GroupKey group, GroupPolicy policy, @Nullable String warning) {
         return writes.propose(new Request(key, new Command.PutPolicy(group, policy)))
                 .thenApply(result -> {
-                    if (result instanceof Result.Refused refused) {
-                        throw Refusals.problem(refused);
-                    }
+                    Refusals.accepted(result);
                     return answer(
                             policy,
                             warning != null ? warning : replica.read(state -> slowMembers(state, group, policy)));

@@ -2,7 +2,6 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.node.api.state.Reads;
@@ -123,7 +122,7 @@ public class ShardsResource {
                         List.of(namespace, groupName, "shards"),
                         digest -> digest.add(count),
                         new Command.PutShards(group, count))
-                .thenAccept(ShardsResource::accepted)
+                .thenAccept(Refusals::accepted)
                 .thenApply(_ -> settings);
     }
 
@@ -161,7 +160,7 @@ public class ShardsResource {
                         List.of(namespace, groupName, "members", memberId, "shards"),
                         digest -> digest.add(command.toString()),
                         command)
-                .thenAccept(ShardsResource::accepted)
+                .thenAccept(Refusals::accepted)
                 .thenApply(_ -> Response.noContent().build());
     }
 
@@ -185,11 +184,5 @@ public class ShardsResource {
             throw Problems.invalidField(field, number == null ? "is required" : "must be 0 to " + most);
         }
         return number;
-    }
-
-    private static void accepted(Result result) {
-        if (result instanceof Result.Refused refused) {
-            throw Refusals.problem(refused);
-        }
     }
 }

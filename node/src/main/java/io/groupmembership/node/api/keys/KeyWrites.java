@@ -54,7 +54,7 @@ class KeyWrites {
                         new Command.KvPut(storeKey, value, condition),
                         fence)
                 .thenApply(result -> {
-                    Result.Written written = (Result.Written) accepted(result);
+                    Result.Written written = (Result.Written) Refusals.accepted(result);
                     return Response.status(written.created() ? 201 : 200)
                             .type(MediaType.APPLICATION_JSON_TYPE)
                             .header("ETag", EntityTags.of(written.version()))
@@ -72,7 +72,7 @@ class KeyWrites {
                         digest -> digest.add(condition.toString()),
                         new Command.KvDelete(storeKey, condition),
                         fence)
-                .thenApply(KeyWrites::accepted)
+                .thenApply(Refusals::accepted)
                 .thenApply(_ -> Response.noContent().build());
     }
 
@@ -91,13 +91,6 @@ class KeyWrites {
                 resource,
                 content.andThen(digest -> digest.add(fence.get().name())),
                 fence.get().guarded().apply(write));
-    }
-
-    private static Result accepted(Result result) {
-        if (result instanceof Result.Refused refused) {
-            throw Refusals.problem(refused);
-        }
-        return result;
     }
 
     private static KvCondition condition(RoutingContext http) {

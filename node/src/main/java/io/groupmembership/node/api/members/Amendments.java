@@ -77,10 +77,7 @@ class Amendments {
     }
 
     private static AmendResponse response(Command.Amend amend, Result result) {
-        if (result instanceof Result.Refused refused) {
-            throw Refusals.problem(refused);
-        }
-        Result.Amended amended = (Result.Amended) result;
+        Result.Amended amended = (Result.Amended) Refusals.accepted(result);
         return new AmendResponse(
                 amend.group().namespace(),
                 amend.group().name(),

@@ -246,11 +246,7 @@ class Joins {
             MemberSpec spec = asked.joiners().get(i).spec();
             if (joined.results().get(i) instanceof Result.Joined && asked.kept().contains(spec.memberId())) {
                 entries.add(writes.propose(new Request(further(key, 2 + i), KeptMembers.keep(asked.group(), spec)))
-                        .thenAccept(result -> {
-                            if (result instanceof Result.Refused refused) {
-                                throw Refusals.problem(refused);
-                            }
-                        }));
+                        .thenAccept(Refusals::accepted));
             }
         }
         return CompletableFuture.allOf(entries.toArray(CompletableFuture[]::new))

@@ -113,9 +113,7 @@ public class MembersResource {
     }
 
     private Response joined(GroupKey group, Joiner joiner, Result result) {
-        if (result instanceof Result.Refused refused) {
-            throw Refusals.problem(refused);
-        }
+        Refusals.accepted(result);
         if (result instanceof Result.Revoked predecessor) {
             return Response.status(202)
                     .header("Retry-After", "1")

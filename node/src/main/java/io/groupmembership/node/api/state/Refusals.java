@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.state;
 
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refused;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
@@ -7,6 +8,14 @@ import io.groupmembership.node.http.Problems;
 /** Maps refusals by the replicated state to problems. */
 public final class Refusals {
     private Refusals() {}
+
+    /** Returns the result, or throws its problem if it is a refusal. */
+    public static Result accepted(Result result) {
+        if (result instanceof Refused refused) {
+            throw problem(refused);
+        }
+        return result;
+    }
 
     public static ProblemException problem(Refused refused) {
         long number = refused.number();
