@@ -67,7 +67,7 @@ final class KeptDeadline {
     }
 
     long killAtIfStoppedNow() {
-        return deadline.killAtNanos() - Math.max(0, leftNanos());
+        return deadline.killAtIfStopped(board.nanos());
     }
 
     /** The agent stops all processes now. Returns whether the keeper has sent them SIGTERM already. */

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.member.ExitCode;
 import io.groupmembership.sidecar.member.MemberState;
@@ -59,7 +60,8 @@ public final class PerShard implements Supervision {
                 }
                 Self self = board.now();
                 Long endsNanos = self.leaseEndsNanos();
-                if (endsNanos != null && board.application().stopTime().terminateAt(endsNanos) - self.atNanos() > 0) {
+                if (endsNanos != null
+                        && !new CommandDeadline(endsNanos, board.application().stopTime()).isStopping(self.atNanos())) {
                     runTerm(self.incarnation(), endsNanos);
                 }
                 board.awaitNews(version, IDLE.toNanos());

@@ -30,9 +30,14 @@ public class CommandDeadline {
     /** Begins the stop time now, unless it has begun already. */
     public void stop(long nowNanos) {
         if (!isStopping(nowNanos)) {
-            killAtNanos -= terminateAtNanos - nowNanos;
+            killAtNanos = killAtIfStopped(nowNanos);
             terminateAtNanos = nowNanos;
         }
+    }
+
+    /** When SIGKILL is due for a process that gets SIGTERM now: after the stop time, but never after the deadline. */
+    public long killAtIfStopped(long nowNanos) {
+        return killAtNanos - Math.max(0, terminateAtNanos - nowNanos);
     }
 
     public boolean isStopping(long nowNanos) {
