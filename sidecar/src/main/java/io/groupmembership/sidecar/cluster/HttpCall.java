@@ -289,4 +289,15 @@ public final class HttpCall implements Closeable {
         closed = true;
         socket.close();
     }
+
+    /** Ends the call of another thread, if there is one. */
+    public static void abort(@Nullable HttpCall call) {
+        try {
+            if (call != null) {
+                call.close();
+            }
+        } catch (IOException e) {
+            // nothing else to do
+        }
+    }
 }

@@ -7,7 +7,6 @@ import io.groupmembership.sidecar.cluster.GroupEvent;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,7 +68,7 @@ final class GroupFollower {
     private long knownView;
     private boolean fullViewNeeded;
     private int doubts;
-    private @Nullable Closeable reading;
+    private @Nullable HttpCall reading;
     private boolean doubted;
     private volatile boolean overtaken;
     private volatile boolean moving;
@@ -193,12 +192,12 @@ final class GroupFollower {
         if (behind) {
             errors.sayAtTimes("the event stream is behind the heartbeats, trying another node");
         }
-        Closeable closing;
+        HttpCall closing;
         synchronized (this) {
             moving = true;
             closing = reading;
         }
-        closeQuietly(closing);
+        HttpCall.abort(closing);
     }
 
     private void progressed() {
@@ -215,37 +214,27 @@ final class GroupFollower {
 
     /** Ends following with the outcome InDoubt. Can be called from any thread. */
     void doubt() {
-        Closeable closing;
+        HttpCall closing;
         synchronized (this) {
             doubted = true;
             closing = reading;
         }
-        closeQuietly(closing);
+        HttpCall.abort(closing);
     }
 
-    private void closedByDoubt(Closeable call) {
+    private void closedByDoubt(HttpCall call) {
         boolean late;
         synchronized (this) {
             reading = call;
             late = doubted;
         }
         if (late) {
-            closeQuietly(call);
+            HttpCall.abort(call);
         }
     }
 
     private synchronized boolean isDoubted() {
         return doubted;
-    }
-
-    private static void closeQuietly(@Nullable Closeable call) {
-        try {
-            if (call != null) {
-                call.close();
-            }
-        } catch (IOException e) {
-            // nothing else to do
-        }
     }
 
     /** Returns an outcome, or empty if the stream must be reopened. */

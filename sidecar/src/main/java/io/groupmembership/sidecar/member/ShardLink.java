@@ -170,11 +170,7 @@ final class ShardLink {
     private void keepStreamWithNode() {
         HttpCall call = stream;
         if (call != null && (closed || !call.node().equals(nodes.current()))) {
-            try {
-                call.close();
-            } catch (IOException e) {
-                // nothing else to do
-            }
+            HttpCall.abort(call);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.groupmembership.sidecar.member;
 
-import java.io.Closeable;
-import java.io.IOException;
+import io.groupmembership.sidecar.cluster.HttpCall;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +15,11 @@ public final class StopRequest {
     private final CountDownLatch requested = new CountDownLatch(1);
     private volatile long deadlineNanos;
     private volatile BooleanSupplier applicationEnded = () -> false;
-    private @Nullable Closeable endless;
+    private @Nullable HttpCall endless;
 
     /** Requests the end within a time limit. Only the first request counts. */
     public void request(Duration limit) {
-        Closeable reading;
+        HttpCall reading;
         synchronized (this) {
             if (isRequested()) {
                 return;
@@ -29,7 +28,7 @@ public final class StopRequest {
             requested.countDown();
             reading = endless;
         }
-        closeQuietly(reading);
+        HttpCall.abort(reading);
     }
 
     /** Sets how to find out whether no process of the application is left. Without this, that is never known. */
@@ -61,25 +60,14 @@ public final class StopRequest {
     }
 
     /** Closes this when the request is made, or at once if it was made already. */
-    public void closes(Closeable reading) {
+    public void closes(HttpCall reading) {
         boolean late;
         synchronized (this) {
             endless = reading;
             late = isRequested();
         }
         if (late) {
-            closeQuietly(reading);
-        }
-    }
-
-    private static void closeQuietly(@Nullable Closeable reading) {
-        if (reading == null) {
-            return;
-        }
-        try {
-            reading.close();
-        } catch (IOException e) {
-            // nothing else to do
+            HttpCall.abort(reading);
         }
     }
 }
