@@ -125,6 +125,9 @@ public class SeatVotes {
     /** The commands to propose now, in the leader's own term. */
     public List<Command> due(MembershipState state, long nowNanos) {
         turned(nowNanos);
+        if (ballots.isEmpty()) {
+            return List.of();
+        }
         Map<CutKey, Cut> cuts = new LinkedHashMap<>();
         for (Iterator<Ballot> all = ballots.values().iterator(); all.hasNext(); ) {
             Ballot ballot = all.next();
