@@ -45,6 +45,14 @@ func compareHandovers(here *workspace, gm *gmCluster, etcd *etcdCluster, zooKeep
 		{"etcd, TTL 2 s", etcd, etcdContest{etcd, 2}},
 		{"gm, 100 ms x 4", gm, gmContest{gm, 100, 4}},
 	}
+	switch lease, err := startAPIServer(here, etcd); {
+	case err == nil:
+		columns = slices.Insert(columns, 0, column{"Lease, 15 s", etcd, lease})
+	case errors.Is(err, exec.ErrNotFound):
+		fmt.Println("\nto measure a Kubernetes Lease too, put kube-apiserver into PATH")
+	default:
+		return err
+	}
 	fastest := len(columns) - 1
 	fmt.Printf("\nfrom a fault of the elected leader until the next one knows that it leads; medians of %d\n%-31s", rounds, "the leader")
 	for _, each := range columns {

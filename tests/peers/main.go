@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log"
 	"os"
 	"os/exec"
 	"runtime"
@@ -41,6 +42,12 @@ func main() {
 	}
 	if len(os.Args) > 3 && os.Args[1] == "zookeeper-lock" {
 		holdZooKeeperLock(os.Args[2], os.Args[3:])
+		return
+	}
+	if len(os.Args) == 6 && os.Args[1] == "lease" {
+		if err := (leaseContest{os.Args[2], os.Args[3]}).contend(os.Args[4], os.Args[5]); err != nil {
+			log.Fatal(err)
+		}
 		return
 	}
 	with, err := parse(os.Args[1:])

@@ -66,6 +66,17 @@ func (o *owners) set(worker int, owned map[int]bool) {
 	}
 }
 
+func (o *owners) countOf(worker int) (count int) {
+	o.lock.Lock()
+	defer o.lock.Unlock()
+	for _, shard := range o.shards {
+		if shard.workers[worker] {
+			count++
+		}
+	}
+	return count
+}
+
 // settle waits until each shard has had one owner for some time, and returns the tally since the last call.
 func (o *owners) settle(quiet, atMost time.Duration) (tally, bool) {
 	for began := time.Now(); time.Since(began) < atMost; time.Sleep(100 * time.Millisecond) {

@@ -97,13 +97,13 @@ func runScenarios(here *workspace, title string, command func(id string) *exec.C
 	if _, err := workers.measure(steps(strings.Repeat("+", workerCount))); err != nil {
 		return fmt.Errorf("%s: %w", title, err)
 	}
-	fmt.Printf("%-30s %6s %10s %12s %12s\n", title, "moves", "per shard", "no owner", "two owners")
+	fmt.Printf("%-30s %6s %10s %12s %12s   %s\n", title, "moves", "per shard", "no owner", "two owners", "shards of each worker afterwards")
 	for _, each := range scenarios {
 		found, err := workers.measure(each.run)
 		if err != nil {
 			return fmt.Errorf("%s, %s: %w", title, each.title, err)
 		}
-		fmt.Printf("  %-28s %6d %10.2f %10.2f s %10.2f s\n", each.title, found.moves, float64(found.moves)/shardCount, found.gap.Seconds(), found.overlap.Seconds())
+		fmt.Printf("  %-28s %6d %10.2f %10.2f s %10.2f s   %v\n", each.title, found.moves, float64(found.moves)/shardCount, found.gap.Seconds(), found.overlap.Seconds(), workers.shares())
 	}
 	return nil
 }
@@ -193,13 +193,27 @@ func (c *crew) strike(victim *worker, signal syscall.Signal) error {
 	return err
 }
 
-func (c *crew) freeze() error {
-	err := c.strike(c.workers[0], syscall.SIGSTOP)
-	time.Sleep(time.Minute)
-	return errors.Join(err, syscall.Kill(-c.workers[0].Process.Pid, syscall.SIGCONT))
+func (c *crew) shares() (counts []int) {
+	for _, each := range c.workers {
+		counts = append(counts, c.owners.countOf(each.number))
+	}
+	return counts
 }
 
-func (c *crew) kill() error { return c.strike(c.workers[0], syscall.SIGKILL) }
+// fullest is the victim of faults, because the loss of a worker without shards would measure nothing.
+func (c *crew) fullest() *worker {
+	shares := c.shares()
+	return c.workers[slices.Index(shares, slices.Max(shares))]
+}
+
+func (c *crew) freeze() error {
+	victim := c.fullest()
+	err := c.strike(victim, syscall.SIGSTOP)
+	time.Sleep(time.Minute)
+	return errors.Join(err, syscall.Kill(-victim.Process.Pid, syscall.SIGCONT))
+}
+
+func (c *crew) kill() error { return c.strike(c.fullest(), syscall.SIGKILL) }
 
 func (c *crew) end() {
 	for _, each := range c.workers {
