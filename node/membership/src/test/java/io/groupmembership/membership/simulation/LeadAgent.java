@@ -259,6 +259,10 @@ final class LeadAgent extends Client {
         }
     }
 
+    boolean hasSilentStream() {
+        return stream != null && stream.isSilent();
+    }
+
     void broke(ViewStream broken) {
         world.timer(this, world.now() + world.between(World.MILLI, 250 * World.MILLI), () -> {
             if (broken == stream) {

@@ -41,6 +41,13 @@ class SeatSimulationTest {
                 .isEmpty();
     }
 
+    /** The machine of the successor's node was lost 35 s before the leader, and no view has shown that since. */
+    @Test
+    void aSuccessorWhoseStreamDiedEarlierNeedsTwoMoreIntervalsAtMost() {
+        assertThat(Simulation.run(Plan.ofSeats(34_857), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
     static List<SeatMutation> mutations() {
         return SeatMutation.all();
     }

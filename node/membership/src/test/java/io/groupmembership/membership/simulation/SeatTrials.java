@@ -59,11 +59,10 @@ final class SeatTrials extends Faults {
         LeadAgent next = candidates.getLast();
         switch (oneOf(simulation.nodes().size() < 3 ? 4 : 9)) {
             case 0 -> {
-                boolean silent = chance(0.5);
-                if (silent) {
+                if (chance(0.5)) {
                     simulation.agents().forEach(LeadAgent::silenceStream);
                 }
-                loseLeader(leader, next, silent ? 2 * intervalNanos : 0);
+                loseLeader(leader, next, next.hasSilentStream() ? 2 * intervalNanos : 0);
             }
             case 1 -> outage();
             case 2 -> slowAnswerToJoin();

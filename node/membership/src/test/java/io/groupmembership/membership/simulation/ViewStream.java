@@ -120,6 +120,10 @@ final class ViewStream {
         }
     }
 
+    boolean isSilent() {
+        return silent;
+    }
+
     /** Its process has ended, or its machine. */
     void nodeEnded() {
         if (world.chance(0.5)) {
