@@ -20,7 +20,7 @@ final class ViewListener {
             last = number;
             try {
                 consumer.accept(view);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 LOG.log(System.Logger.Level.WARNING, "a listener of the group " + view.group() + " failed", e);
             }
         }

@@ -106,7 +106,7 @@ final class LeadCallbacks {
         try {
             callback.run();
             return true;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             LOG.log(Level.WARNING, "a listener of the lease failed", e);
             return false;
         }

@@ -36,7 +36,10 @@ public final class Shards implements AutoCloseable {
 
     /** Is told when this process gains and loses a shard. All calls are on one thread that belongs to this class. */
     public interface Handler {
-        /** Start the shard's work on another thread, and return. */
+        /**
+         * Start the shard's work on another thread, and return. If this throws an exception, the process still owns the
+         * shard, and the call is not repeated.
+         */
         void start(int shard, long token);
 
         /**
@@ -196,11 +199,12 @@ public final class Shards implements AutoCloseable {
         }
     }
 
+    /** Nothing may end this thread: the other one would go on asking for shards that nobody starts or stops. */
     private static boolean tell(Runnable callback, String name, int shard) {
         try {
             callback.run();
             return true;
-        } catch (RuntimeException e) {
+        } catch (Exception | Error e) {
             LOG.log(System.Logger.Level.ERROR, "the handler failed to " + name + " shard " + shard, e);
             return false;
         }
