@@ -1,4 +1,4 @@
-/** The groups, those that have lost members first: members now and an hour ago, who leads, and for how long. */
+/** The groups, those in trouble first: members now and an hour ago, who leads, and for how long. */
 
 import { html, render } from './lit-html/lit-html.js';
 import { count, duration, number } from './words.js';
@@ -69,14 +69,20 @@ export class GroupsPanel {
       this.#places = new Map(names.map((name, place) => [name, place]));
     }
     const place = (/** @type {ShownGroup} */ group) => this.#places.get(group.key) ?? 0;
-    groups.sort((a, b) => hurt(b) - hurt(a) || place(a) - place(b));
+    const waits = (/** @type {ShownGroup} */ group) => shards.get(group.key)?.problem !== undefined;
+    groups.sort((a, b) => hurt(b) - hurt(a) || Number(waits(b)) - Number(waits(a)) || place(a) - place(b));
     this.list.show(groups);
-    const hurtGroups = groups.filter((group) => hurt(group) > 0).length;
+    const alarm = (/** @type {ShownGroup[]} */ some, /** @type {string} */ what) =>
+      some.length > 0 ? [`${number(some.length)} of ${number(groups.length)} ${what}`] : [];
+    const alarms = [
+      ...alarm(groups.filter((group) => hurt(group) > 0), 'losing members'),
+      ...alarm(groups.filter(waits), 'with waiting shards'),
+    ];
     render(
       chosen !== null
         ? html`<button type="button" class="newer" @click=${() => this.choose(null)}>Show all groups</button>`
-        : hurtGroups > 0
-          ? html`<span data-alarming="true">${number(hurtGroups)} of ${number(groups.length)} losing members</span>`
+        : alarms.length > 0
+          ? html`<span data-alarming="true">${alarms.join(', ')}</span>`
           : html`${groups.length > 0 ? number(groups.length) : ''}`,
       this.note,
     );

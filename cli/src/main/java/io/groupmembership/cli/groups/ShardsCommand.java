@@ -144,18 +144,24 @@ public final class ShardsCommand implements Callable<Integer> {
             new Table("KEY", "SHARD", "OWNER", "ADDRESS")
                     .row(text, shard, Objects.requireNonNullElse(memberId, ""), Objects.requireNonNullElse(address, ""))
                     .print(invocation.out());
+            if (owner.isEmpty()) {
+                invocation.err().println("shard " + shard + " has no owner" + why(table));
+            }
         }
+    }
+
+    private static String why(ShardTable table) {
+        return table.problem() == null
+                ? ""
+                : ": " + Table.printable(table.problem().detail());
     }
 
     private void showOwners(ShardTable table) {
         String moving = table.moving() == 0 ? "" : ", " + table.moving() + " moving";
-        String why = table.problem() == null
-                ? ""
-                : ": " + Table.printable(table.problem().detail());
         invocation
                 .out()
                 .println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving
-                        + why);
+                        + why(table));
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {
             Table rows = new Table("MEMBER", "ADDRESS", "COUNT", "SHARDS");

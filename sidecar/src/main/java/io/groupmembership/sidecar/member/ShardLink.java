@@ -13,7 +13,6 @@ import io.groupmembership.sidecar.cluster.ShardJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +45,9 @@ final class ShardLink {
     private final Thread reporting = thread("shard reports", this::sendReports);
     private volatile @Nullable HttpCall stream;
     private volatile boolean closed;
+
+    /** Only the thread that reads the lists uses this. */
+    private boolean lacksShards;
 
     /** Call this after the incarnation was admitted. */
     ShardLink(NodeList nodes, String path, StatusBoard board, ErrorLines errors, RandomGenerator random) {
@@ -108,11 +110,20 @@ final class ShardLink {
                 return;
             }
             backoff.reset();
-            synchronized (board) {
-                ownership.listed(Objects.requireNonNullElse(event.get().data(), ShardList.NONE));
-                board.wake();
-            }
+            Optional.ofNullable(event.get().data()).ifPresent(this::listed);
         }
+    }
+
+    private void listed(ShardList list) {
+        synchronized (board) {
+            ownership.listed(list);
+            board.wake();
+        }
+        if (list.count() == 0 && !lacksShards) {
+            errors.say(
+                    "the group has no shards: waiting until 'gm shards --count' or spec.shards of its Group sets some");
+        }
+        lacksShards = list.count() == 0;
     }
 
     private static void expect(HttpCall call, int status) throws IOException {

@@ -52,6 +52,7 @@ class PageIT {
             shows(page, "#decides", "The cluster is working");
             shows(page, "#changes .row", "worker-1 joined");
             shows(page, "#groups", "payments 0/8 shards");
+            shows(page, "#groups .note", "with waiting shards");
             shows(page, "#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
 

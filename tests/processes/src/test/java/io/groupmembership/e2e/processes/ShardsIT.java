@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.leaders.ShardOwners;
 import io.groupmembership.e2e.leaders.ShardOwners.Owner;
+import io.groupmembership.protocol.client.Shards;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,10 +82,14 @@ class ShardsIT {
     }
 
     private Owner application(Group group, String id) throws IOException {
+        return owners.add(id, localApi(group, id));
+    }
+
+    private URI localApi(Group group, String id) throws IOException {
         String address = "127.0.0.1:" + FreePorts.next();
         agents.put(id, AgentProcess.join(directory, cluster.urls(), group.name(), id, "--listen", address));
         agent(id).incarnation();
-        return owners.add(id, URI.create("http://" + address));
+        return URI.create("http://" + address);
     }
 
     private static void awaitShards(Owner owner, int count) {
@@ -130,6 +136,30 @@ class ShardsIT {
         agent("a").terminate();
         assertThat(group.awaitRemoval("a").path("reason").asText()).isEqualTo("left");
         assertThat(gm("shards", "java").out()).contains("0 of 3 shards owned: no member");
+        assertThat(gm("shards", "java", "--key", "user-1").err()).contains("has no owner: no member");
+    }
+
+    @Test
+    void anErrorOfTheHandlerDoesNotEndItsCalls() throws Exception {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        Shards.Handler broken = new Shards.Handler() {
+            @Override
+            public void start(int shard, long token) {
+                calls.add("start " + shard);
+                throw new NoClassDefFoundError("Worker");
+            }
+
+            @Override
+            public void stop(int shard) {
+                calls.add("stop " + shard);
+            }
+        };
+
+        try (Shards _ = Shards.of(localApi(group("broken", 2), "a"), broken)) {
+            await().atMost(Nodes.LIMIT).until(() -> calls.contains("start 1"));
+        }
+
+        assertThat(calls).startsWith("start 0", "start 1", "stop 0", "stop 1");
     }
 
     /** Prints the time from the old owner's stop to the new owner's start. */
@@ -217,6 +247,17 @@ class ShardsIT {
         awaitCommands(log, "c", 4);
         agent("c").terminate();
         assertThat(agent("c").exitStatus()).isZero();
+    }
+
+    @Test
+    void anAgentSaysThatItsGroupHasNoShardsAndWaitsForThem() throws Exception {
+        Path log = commands(new Group(cluster, "late"), "a");
+        await().atMost(Nodes.LIMIT).until(() -> agent("a").output().contains("the group has no shards"));
+
+        assertThat(gm("shards", "late", "--count", "2").status()).isZero();
+
+        awaitCommands(log, "a", 2);
+        assertThat(agent("a").output()).containsOnlyOnce("the group has no shards");
     }
 
     @Test
