@@ -2,6 +2,7 @@ package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,9 +99,31 @@ class SamplesIT {
         awaitEvenShards();
         assertThat(namespace.kubectl("get", "gmg", "crawlers")).contains("SHARDS", "64/64");
 
-        namespace.kubectl("rollout", "restart", "deployment/crawler");
+        namespace.apply(shards.replace("trap exit TERM", "trap '' TERM"));
         namespace.kubectl("rollout", "status", "deployment/crawler", Namespace.TIMEOUT);
         awaitEvenShards();
+        aTerminatingPodLosesItsShardsWhileItStillAsks();
+    }
+
+    private void aTerminatingPodLosesItsShardsWhileItStillAsks() {
+        String pod = namespace.pods("app", "crawler").stream()
+                .map(Pod::getMetadata)
+                .filter(metadata -> metadata.getDeletionTimestamp() == null)
+                .findFirst()
+                .orElseThrow()
+                .getName();
+
+        namespace.kubectl("delete", "pod", pod, "--grace-period=600", "--wait=false");
+
+        namespace.await(
+                "it has no shards",
+                () -> namespace
+                        .kubectl("logs", pod, "-c", "app", "--tail", "1")
+                        .strip()
+                        .equals("my shards:"));
+        namespace.awaitMembers("crawlers", 4);
+        namespace.kubectl("delete", "deployment/crawler");
+        namespace.kubectl("delete", "pods", "-l", "app=crawler", "--grace-period=1", "--wait=false");
     }
 
     private void awaitEvenShards() {
