@@ -206,7 +206,7 @@ final class Checks {
         everybodyServed(judge);
         if (!simulation.plan.ending().lasts()) {
             simulation.leadChecks.complete(judge.state);
-            simulation.shardChecks.complete(judge.state, Faults.PAYMENTS);
+            simulation.shardChecks.complete(Faults.PAYMENTS);
         }
     }
 

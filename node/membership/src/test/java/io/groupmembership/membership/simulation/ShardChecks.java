@@ -8,9 +8,12 @@ import io.groupmembership.protocol.lease.Grant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What holds for shards, as applications see it. */
 final class ShardChecks {
+    private static final long REBALANCE_NANOS = 15 * World.SECOND;
+
     private record Shard(GroupKey group, int number) {}
 
     private record Term(long token, ShardWorker worker, int life) {}
@@ -60,8 +63,21 @@ final class ShardChecks {
         }
     }
 
-    /** At the end, the shards are spread evenly over the members that can take them, and all are being worked on. */
-    void complete(MembershipState state, GroupKey group) {
+    /**
+     * At the end, the shards are spread evenly over the members that can take them, and all are being worked on. A late
+     * join or a late request may have begun a rebalance, which gets the time to finish.
+     */
+    void complete(GroupKey group) {
+        if (unrest(group).isPresent()) {
+            simulation.world.runUntil(simulation.world.now() + REBALANCE_NANOS);
+        }
+        unrest(group).ifPresent(what -> {
+            throw new Violation(what);
+        });
+    }
+
+    private Optional<String> unrest(GroupKey group) {
+        MembershipState state = simulation.mostRecent().orElseThrow().state;
         ShardSummary summary = state.shardSummary(group).orElse(ShardSummary.NONE);
         int working = 0;
         int room = 0;
@@ -84,12 +100,13 @@ final class ShardChecks {
             }
         }
         if (summary.count() != summary.nextCount() || working < Math.min(room, summary.count())) {
-            throw new Violation("no owner: " + working + " of " + summary.nextCount() + " shards of " + group.name()
+            return Optional.of("no owner: " + working + " of " + summary.nextCount() + " shards of " + group.name()
                     + " are being worked on");
         }
         if (most - leastWithRoom > 1) {
-            throw new Violation("balance: members of " + group.name() + " have " + leastWithRoom + " to " + most);
+            return Optional.of("balance: members of " + group.name() + " have " + leastWithRoom + " to " + most);
         }
+        return Optional.empty();
     }
 
     private static boolean takes(ShardAgent shards, MembershipState state) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No shard has two owners, tokens grow, and in the end all shards are spread evenly. */
 class ShardSimulationTest {
@@ -22,6 +23,14 @@ class ShardSimulationTest {
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
         assertThat(tally.handovers()).isGreaterThan(20L * SEEDS);
+    }
+
+    /** A member joins 15 s before the end; a repeated request gives all shards back 27 s late. */
+    @ParameterizedTest
+    @ValueSource(longs = {108_298, 127_147})
+    void aRebalanceThatBeginsLateEnds(long seed) {
+        assertThat(Simulation.run(Plan.ofShards(seed), Parts.PRODUCTION).violation())
+                .isEmpty();
     }
 
     static List<ShardMutation> mutations() {
