@@ -91,7 +91,10 @@ class SeatsIT {
         for (String victim : List.of(cluster.leader(), cluster.followers().getFirst())) {
             cluster.kill(victim);
             awaitSeats(victim, 0);
-            assertThat(settlingNodes()).contains(victim);
+            // the leader updates this list at its next turn
+            await("the seats move")
+                    .atMost(Nodes.LIMIT)
+                    .until(() -> settlingNodes().contains(victim));
             cluster.restart(victim);
             awaitSeats(victim, 2);
             await("the seats settle")
