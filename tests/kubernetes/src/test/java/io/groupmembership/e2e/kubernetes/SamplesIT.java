@@ -2,7 +2,6 @@ package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,12 +105,7 @@ class SamplesIT {
     }
 
     private void aTerminatingPodLosesItsShardsWhileItStillAsks() {
-        String pod = namespace.pods("app", "crawler").stream()
-                .map(Pod::getMetadata)
-                .filter(metadata -> metadata.getDeletionTimestamp() == null)
-                .findFirst()
-                .orElseThrow()
-                .getName();
+        String pod = namespace.pods("app", "crawler").getFirst().getMetadata().getName();
 
         namespace.kubectl("delete", "pod", pod, "--grace-period=600", "--wait=false");
 
