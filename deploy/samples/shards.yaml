@@ -20,6 +20,8 @@ spec:
   template:
     metadata:
       labels: {app: crawler, groupmembership.io/group: crawlers}
+      # a pod gets shards only while it is ready
+      annotations: {groupmembership.io/lead: ready}
     spec:
       securityContext:
         runAsNonRoot: true

@@ -98,10 +98,24 @@ class SamplesIT {
         awaitEvenShards();
         assertThat(namespace.kubectl("get", "gmg", "crawlers")).contains("SHARDS", "64/64");
 
-        namespace.apply(shards.replace("trap exit TERM", "trap '' TERM"));
+        String probe =
+                "\n          readinessProbe: {periodSeconds: 1, exec: {command: [test, '!', -e, /dev/shm/unready]}}";
+        namespace.apply(shards.replace("trap exit TERM", "trap '' TERM")
+                .replace("APPLICATION_IMAGE", "APPLICATION_IMAGE" + probe));
         namespace.kubectl("rollout", "status", "deployment/crawler", Namespace.TIMEOUT);
         awaitEvenShards();
+        aPodHasNoShardsWhileItIsNotReady();
         aTerminatingPodLosesItsShardsWhileItStillAsks();
+    }
+
+    private void aPodHasNoShardsWhileItIsNotReady() {
+        String pod = namespace.pods("app", "crawler").getFirst().getMetadata().getName();
+
+        namespace.kubectl("exec", pod, "-c", "app", "--", "touch", "/dev/shm/unready");
+        awaitNoShards(pod);
+
+        namespace.kubectl("exec", pod, "-c", "app", "--", "rm", "/dev/shm/unready");
+        awaitEvenShards();
     }
 
     private void aTerminatingPodLosesItsShardsWhileItStillAsks() {
@@ -109,15 +123,19 @@ class SamplesIT {
 
         namespace.kubectl("delete", "pod", pod, "--grace-period=600", "--wait=false");
 
+        awaitNoShards(pod);
+        namespace.awaitMembers("crawlers", 4);
+        namespace.kubectl("delete", "deployment/crawler");
+        namespace.kubectl("delete", "pods", "-l", "app=crawler", "--grace-period=1", "--wait=false");
+    }
+
+    private void awaitNoShards(String pod) {
         namespace.await(
                 "it has no shards",
                 () -> namespace
                         .kubectl("logs", pod, "-c", "app", "--tail", "1")
                         .strip()
                         .equals("my shards:"));
-        namespace.awaitMembers("crawlers", 4);
-        namespace.kubectl("delete", "deployment/crawler");
-        namespace.kubectl("delete", "pods", "-l", "app=crawler", "--grace-period=1", "--wait=false");
     }
 
     private void awaitEvenShards() {
