@@ -40,6 +40,8 @@ class PageIT {
             stays.put("metadata", Map.of("note", MARKUP));
             NodeApi node = cluster.apis().getFirst();
             assertThat(node.post(group.members(), stays).status()).isEqualTo(201);
+            // comes first by name, but has no trouble
+            new Group(cluster, "archive").withPolicy(Group.PATIENT).join(node, "m", listener.address(), "tcp");
             AgentProcess agent = AgentProcess.join(directory, cluster.urls(), group.name(), "worker-1");
             assertThat(node.put(group.path() + "/shards", Map.of("count", 8)).status())
                     .isEqualTo(200);
@@ -51,7 +53,8 @@ class PageIT {
             // then
             shows(page, "#decides", "The cluster is working");
             shows(page, "#changes .row", "worker-1 joined");
-            shows(page, "#groups", "payments 0/8 shards");
+            shows(page, "#groups", "archive");
+            shows(page, "#groups .row", "payments 0/8 shards");
             shows(page, "#groups .note", "with waiting shards");
             shows(page, "#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
