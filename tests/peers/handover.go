@@ -45,8 +45,9 @@ func compareHandovers(here *workspace, gm *gmCluster, etcd *etcdCluster, zooKeep
 		{"etcd, TTL 2 s", etcd, etcdContest{etcd, 2}},
 		{"gm, 100 ms x 4", gm, gmContest{gm, 100, 4}},
 	}
-	switch lease, err := startAPIServer(here, etcd); {
+	switch lease, server, err := startAPIServer(here, etcd); {
 	case err == nil:
+		defer server.stop() // its watches and writes would load etcd in the later parts
 		columns = slices.Insert(columns, 0, column{"Lease, 15 s", etcd, lease})
 	case errors.Is(err, exec.ErrNotFound):
 		fmt.Println("\nto measure a Kubernetes Lease too, put kube-apiserver into PATH")

@@ -27,12 +27,12 @@ import (
 type leaseContest struct{ url, directory string }
 
 // startAPIServer fails with exec.ErrNotFound if kube-apiserver is not in PATH.
-func startAPIServer(here *workspace, etcd *etcdCluster) (leaseContest, error) {
+func startAPIServer(here *workspace, etcd *etcdCluster) (leaseContest, *process, error) {
 	port := freePorts(1)
 	l := leaseContest{"https://" + address(port), here.directory}
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
-		return l, err
+		return l, nil, err
 	}
 	token := rand.Text()
 	if err := errors.Join(
@@ -40,14 +40,14 @@ func startAPIServer(here *workspace, etcd *etcdCluster) (leaseContest, error) {
 		os.WriteFile(l.file("users"), []byte(token+",peers,peers,system:masters\n"), 0o600),
 		os.WriteFile(l.file("accounts.key"), pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}), 0o600),
 	); err != nil {
-		return l, err
+		return l, nil, err
 	}
-	_, err = here.start(exec.Command("kube-apiserver", "--etcd-servers", etcd.endpoints(),
+	server, err := here.start(exec.Command("kube-apiserver", "--etcd-servers", etcd.endpoints(),
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
 		"--secure-port", strconv.Itoa(port), "--cert-dir", l.directory, "--token-auth-file", l.file("users"),
 		"--service-account-issuer", l.url, "--service-account-key-file", l.file("accounts.key"),
 		"--service-account-signing-key-file", l.file("accounts.key")))
-	return l, err
+	return l, server, err
 }
 
 func (l leaseContest) file(name string) string { return filepath.Join(l.directory, name) }
