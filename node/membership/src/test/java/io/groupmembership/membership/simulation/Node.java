@@ -283,6 +283,7 @@ final class Node extends Actor implements EventSink {
         simulation.agents().stream()
                 .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
                 .forEach(agent -> agent.shards.ifPresent(shards -> shards.listChanged(this)));
+        simulation.shardChecks.changed(state, group, incarnations);
         if (leading != null) {
             leading.shardsChanged(group);
         }

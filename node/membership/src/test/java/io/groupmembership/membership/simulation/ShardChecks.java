@@ -1,14 +1,18 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What holds for shards, as applications see it. */
 final class ShardChecks {
@@ -20,6 +24,7 @@ final class ShardChecks {
 
     private final Simulation simulation;
     private final Map<Shard, Term> latest = new HashMap<>();
+    private final Set<Grant> granted = new HashSet<>();
     private int handovers;
 
     ShardChecks(Simulation simulation) {
@@ -36,6 +41,28 @@ final class ShardChecks {
                 .filter(agent -> agent.group.equals(group))
                 .flatMap(agent -> agent.shards.stream())
                 .toList();
+    }
+
+    /** A grant goes only to a member that asks, is ready, and is neither drained nor about to be removed. */
+    void changed(MembershipState state, GroupKey group, Set<Long> incarnations) {
+        state.shardSummary(group).orElse(ShardSummary.NONE).takers().stream()
+                .map(ShardSummary.Taker::member)
+                .filter(member -> incarnations.contains(member.incarnation()))
+                .forEach(member -> listed(
+                        member,
+                        state.shardsOf(group, member.memberId(), member.incarnation())
+                                .orElseThrow()));
+    }
+
+    private void listed(Member member, ShardList list) {
+        LeadEligibility own = member.orUsual();
+        boolean takes = list.capacity() > 0 && !own.drained() && !own.unready() && member.revocation() == null;
+        for (Grant grant : list.kept()) {
+            if (granted.add(grant) && !takes) {
+                throw new Violation("taker: " + member.memberId() + " gets " + grant + " with " + own + ", capacity "
+                        + list.capacity() + " and revocation " + member.revocation());
+            }
+        }
     }
 
     /** One owner for each key, and growing tokens. Under another count, any two shards may share keys. */

@@ -2,10 +2,12 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.ShardMistake;
+import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * One rule about shards, broken in one way.
@@ -26,6 +28,16 @@ record ShardMutation(String name, String property, Parts parts) {
                 inTheLog(ShardMistake.RELEASE_IGNORES_THE_TOKEN, TWO_OWNERS),
                 inTheLog(ShardMistake.COUNT_CHANGES_AT_ONCE, TWO_OWNERS),
                 inTheLog(ShardMistake.TOKEN_IS_NOT_NEW, "tokens"),
+                inTheLog(ShardMistake.A_DRAINED_MEMBER_TAKES, "taker"),
+                inTheLog(ShardMistake.AN_UNREADY_MEMBER_TAKES, "taker"),
+                inTheLog(ShardMistake.A_REVOKED_MEMBER_TAKES, "taker"),
+                inTheAgent("a promise outlasts the lease", now -> new Ownership(now) {
+                    @Override
+                    public Answer answer(String name, long leaseEndsNanos, long nowNanos) {
+                        return super.answer(name, leaseEndsNanos + 2 * World.SECOND, nowNanos);
+                    }
+                }),
+                inTheAgent("a recalled shard stays in the answers", PromisesRecalled::new),
                 inTheAgent("a release does not wait for the promise", now -> new Ownership(now) {
                     @Override
                     protected long holdEndNanos(long promiseEndsNanos) {
@@ -68,6 +80,12 @@ record ShardMutation(String name, String property, Parts parts) {
                         return false;
                     }
                 }),
+                new ShardMutation("a recovery keeps the owners", "tokens", new Parts() {
+                    @Override
+                    boolean recoveryRenewsTokens() {
+                        return false;
+                    }
+                }),
                 new ShardMutation("a spare stays a spare", "balance", new Parts() {
                     @Override
                     ShardPlanner shardPlanner() {
@@ -79,6 +97,28 @@ record ShardMutation(String name, String property, Parts parts) {
                         };
                     }
                 }));
+    }
+
+    private static final class PromisesRecalled extends Ownership {
+        private List<Grant> recalled = List.of();
+
+        PromisesRecalled(long nowNanos) {
+            super(nowNanos);
+        }
+
+        @Override
+        public void listed(ShardList newer) {
+            recalled = isNewer(newer) ? newer.recalled() : recalled;
+            super.listed(newer);
+        }
+
+        @Override
+        public Answer answer(String name, long leaseEndsNanos, long nowNanos) {
+            Answer right = super.answer(name, leaseEndsNanos, nowNanos);
+            List<Grant> all =
+                    Stream.concat(right.shards().stream(), recalled.stream()).toList();
+            return new Answer(right.version(), right.count(), all, right.untilNanos());
+        }
     }
 
     private static ShardMutation inTheLog(ShardMistake mistake, String property) {

@@ -1,6 +1,7 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
@@ -13,7 +14,16 @@ public enum ShardMistake {
     MOVE_TAKES_AN_OWNED_SHARD,
     RELEASE_IGNORES_THE_TOKEN,
     TOKEN_IS_NOT_NEW,
-    COUNT_CHANGES_AT_ONCE;
+    COUNT_CHANGES_AT_ONCE,
+    A_DRAINED_MEMBER_TAKES,
+    AN_UNREADY_MEMBER_TAKES,
+    A_REVOKED_MEMBER_TAKES;
+
+    private boolean letsTake(Member member) {
+        return (this == A_DRAINED_MEMBER_TAKES && member.orUsual().drained())
+                || (this == AN_UNREADY_MEMBER_TAKES && member.orUsual().unready())
+                || (this == A_REVOKED_MEMBER_TAKES && member.revocation() != null);
+    }
 
     ShardRules rules(Tables tables) {
         return new ShardRules(tables) {
@@ -23,6 +33,15 @@ public enum ShardMistake {
                     shards.free(shard);
                 }
                 super.move(shards, shard, heir, token);
+            }
+
+            @Override
+            boolean takes(GroupState group, ShardState shards, long incarnation) {
+                return super.takes(group, shards, incarnation)
+                        || group.members()
+                                .byIncarnation(incarnation)
+                                .filter(ShardMistake.this::letsTake)
+                                .isPresent();
             }
 
             @Override
