@@ -44,6 +44,9 @@ public final class ReadinessReporter implements AutoCloseable {
      */
     private final Set<UUID> drained = new HashSet<>();
 
+    /** The terminating pods that need no drain, so that each costs one read at most. Used like {@link #drained}. */
+    private final Set<UUID> withoutShards = new HashSet<>();
+
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
      * @param http the client for the nodes; this class does not close it
@@ -57,7 +60,7 @@ public final class ReadinessReporter implements AutoCloseable {
                 "gm-readiness-" + mirror.cluster(),
                 pods,
                 mirror,
-                pod -> pod.leadsWhenReady() || pod.drained(),
+                pod -> pod.leadsWhenReady() || pod.drained() || pod.terminating(),
                 this::check);
     }
 
@@ -67,20 +70,26 @@ public final class ReadinessReporter implements AutoCloseable {
 
     private void check(List<UUID> uids) {
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
+        Map<GroupKey, Boolean> haveShards = new HashMap<>();
         for (UUID uid : uids) {
             try {
-                Optional<PodInfo> pod = pods.byUid(uid)
-                        .filter(found -> !found.terminating()
-                                || mirror.hasShards(new GroupKey(found.namespace(), found.group())));
+                Optional<PodInfo> pod = pods.byUid(uid);
                 if (pod.isEmpty()) {
                     drained.remove(uid);
+                    withoutShards.remove(uid);
                     continue;
                 }
                 GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
                 MirroredMember member =
                         members.computeIfAbsent(group, mirror::podMembers).get(uid);
-                if (member != null) {
+                if (member != null && !pod.get().terminating()) {
                     report(group, member, pod.get());
+                } else if (member != null && !member.isDrained() && !withoutShards.contains(uid)) {
+                    if (hasShards(group, haveShards)) {
+                        tell(group, member, "drained", true);
+                    } else {
+                        withoutShards.add(uid);
+                    }
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.info(
@@ -96,12 +105,17 @@ public final class ReadinessReporter implements AutoCloseable {
         }
     }
 
+    private boolean hasShards(GroupKey group, Map<GroupKey, Boolean> known) throws IOException, InterruptedException {
+        Boolean answer = known.get(group);
+        if (answer == null) {
+            answer = mirror.hasShards(group);
+            known.put(group, answer);
+        }
+        return answer;
+    }
+
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
-        if (pod.terminating()) {
-            if (!member.isDrained()) {
-                tell(group, member, "drained", true);
-            }
-        } else if (!pod.lead().checked()) {
+        if (!pod.lead().checked()) {
             if (member.isReady() != pod.readyToLead()) {
                 tell(group, member, "ready", pod.readyToLead());
             }

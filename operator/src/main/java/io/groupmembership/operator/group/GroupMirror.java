@@ -13,6 +13,7 @@ import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.AnyNode;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -55,6 +56,7 @@ public final class GroupMirror implements AutoCloseable {
     private final MirrorReach reach = new MirrorReach(System.nanoTime());
     private final MirrorMetrics metrics;
     private final WriteScheduler scheduler;
+    private final NodeApi api;
     private final PolicyWork policyWork;
     private final SliceWork sliceWork;
     private final StatusWork statusWork;
@@ -92,7 +94,7 @@ public final class GroupMirror implements AutoCloseable {
         this.metrics = new MirrorMetrics(meters, cluster.key());
         this.follower = new ClusterFollower(cluster.key().toString(), nodes, http, new Follow());
         this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::look);
-        NodeApi api = new NodeApi(new AnyNode(http, nodes));
+        this.api = new NodeApi(new AnyNode(http, nodes));
         this.policyWork = new PolicyWork(cluster, objects, api, metrics, this::statusChanged);
         ShardWork shardWork = new ShardWork(cluster, objects, api, this::statusChanged);
         this.removalWork = new RemovalWork(cluster, objects, api, events);
@@ -166,9 +168,9 @@ public final class GroupMirror implements AutoCloseable {
         return follower.read(groups -> groups.isComplete() ? Optional.of(groups.counts()) : Optional.empty());
     }
 
-    /** Whether the group's object asks for shards. */
-    public boolean hasShards(GroupKey group) {
-        return objects.group(group).map(object -> object.spec().shards()).isPresent();
+    /** Asks the nodes, because a group can have shards that its object does not name. */
+    public boolean hasShards(GroupKey group) throws IOException, InterruptedException {
+        return api.hasShards(group);
     }
 
     /** The members in a group's last known view that are pods, by the pod's UID, in join order. */

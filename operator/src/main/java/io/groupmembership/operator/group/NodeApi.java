@@ -48,7 +48,20 @@ final class NodeApi {
 
     /** A refusal or the failure to reach a node is an exception with a message for people. */
     ShardTable shards(GroupKey group) throws InterruptedException, IOException {
-        return JSON.readValue(accepted(Request.get(path(group) + "/shards?summary=true")), ShardTable.class);
+        return JSON.readValue(accepted(summary(group)), ShardTable.class);
+    }
+
+    /** A node that is too old for shards says no. */
+    boolean hasShards(GroupKey group) throws InterruptedException, IOException {
+        return node.ask(summary(group), response -> switch (response.status()) {
+            case 200 -> JSON.readValue(response.body(), ShardTable.class).count() > 0;
+            case 404 -> false;
+            default -> throw new IOException(detail(response));
+        });
+    }
+
+    private static Request summary(GroupKey group) {
+        return Request.get(path(group) + "/shards?summary=true");
     }
 
     void putShards(GroupKey group, int count) throws InterruptedException, IOException {

@@ -17,6 +17,7 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.evidence.ReadinessReporter;
 import io.groupmembership.operator.group.follow.WatchServer;
 import io.groupmembership.operator.group.slice.SliceObjects;
 import io.groupmembership.operator.injection.MemberPod;
@@ -29,10 +30,13 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From a node's events to the EndpointSlices of the Services that a group names, and to the leader's label. */
 final class GroupMirrorTest {
@@ -45,6 +49,7 @@ final class GroupMirrorTest {
     private final GroupObjects objects = new GroupObjects(kubernetes, WatchedNamespaces.ALL, pods);
     private WatchServer node;
     private GroupMirror mirror;
+    private ReadinessReporter readiness;
     private long view;
 
     @BeforeEach
@@ -88,10 +93,13 @@ final class GroupMirrorTest {
         pods.start();
         objects.start();
         mirror.start();
+        readiness = new ReadinessReporter(pods, mirror, () -> List.of(node.url()), http);
+        readiness.start();
     }
 
     @AfterEach
     void stop() {
+        readiness.close();
         mirror.close();
         objects.close();
         pods.close();
@@ -286,6 +294,81 @@ final class GroupMirrorTest {
                 .build());
 
         awaitLabelled();
+    }
+
+    /** The mirror may label the pod in between. */
+    private void edit(String name, UnaryOperator<Pod> change) {
+        await().atMost(Duration.ofSeconds(20))
+                .ignoreException(KubernetesClientException.class)
+                .untilAsserted(() -> pod(name).edit(change));
+    }
+
+    private void terminates(String name) {
+        edit(
+                name,
+                pod -> pod.edit()
+                        .editMetadata()
+                        .addToFinalizers("example.org/slow")
+                        .endMetadata()
+                        .build());
+        pod(name).delete();
+    }
+
+    private void awaitAmendment(String amendment) {
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(node.amendments()).contains(amendment));
+    }
+
+    @Test
+    void aTerminatingPodIsDrainedIfOnlyTheNodesKnowOfShards() {
+        node.setShards(4);
+        joins("a");
+        awaitEndpoints("all", "a");
+
+        terminates("a");
+
+        awaitAmendment("a {\"drained\":true}");
+    }
+
+    @Test
+    void aTerminatingPodIsDrainedIfItJoinsAgain() {
+        node.setShards(4);
+        joins("a");
+        leaves("a", 1);
+        joins("b");
+        awaitEndpoints("all", "b");
+        terminates("a");
+        terminates("b");
+        awaitAmendment("b {\"drained\":true}");
+
+        joins("a", "\"kubernetes.io/pod-uid\":\"" + pod("a").get().getMetadata().getUid() + "\"");
+
+        awaitAmendment("a {\"drained\":true}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTerminatingPodWithoutShardsCostsOneRead(boolean nodeKnowsShards) {
+        if (nodeKnowsShards) {
+            node.setShards(0);
+        }
+        joins("a");
+        awaitEndpoints("all", "a");
+        terminates("a");
+        await().atMost(Duration.ofSeconds(20)).until(() -> node.shardReads() > 0);
+
+        joins("b");
+        edit(
+                "b",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .addToAnnotations(MemberPod.DRAIN_ANNOTATION, "true")
+                        .endMetadata()
+                        .build());
+
+        awaitAmendment("b {\"ready\":false}");
+        assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("a "));
+        assertThat(node.shardReads()).isOne();
     }
 
     @Test

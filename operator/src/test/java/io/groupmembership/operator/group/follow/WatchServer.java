@@ -10,11 +10,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node's watch over HTTP, with a test in the place of the node. */
 public final class WatchServer implements AutoCloseable {
@@ -28,6 +30,9 @@ public final class WatchServer implements AutoCloseable {
     private volatile int watchStatus = 200;
     private volatile Optional<String> policy = Optional.empty();
     private volatile boolean answersQuestions = true;
+    private volatile OptionalInt shards = OptionalInt.empty();
+    private final AtomicInteger shardReads = new AtomicInteger();
+    private final List<String> amendments = new CopyOnWriteArrayList<>();
 
     public WatchServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -35,6 +40,8 @@ public final class WatchServer implements AutoCloseable {
         server.createContext("/v1/watch", this::watch);
         server.createContext("/v1/nodes", this::nodes);
         server.createContext("/v1/namespaces/", this::policy);
+        server.createContext("/v1/namespaces/shop/groups/orders/shards", this::shards);
+        server.createContext("/v1/namespaces/shop/groups/orders/members/", this::amend);
         server.start();
     }
 
@@ -106,6 +113,37 @@ public final class WatchServer implements AutoCloseable {
             byte[] body = policy.orElse("{}").getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** Gives shop/orders this many shards. Until then, the node is too old for shards. */
+    public void setShards(int count) {
+        shards = OptionalInt.of(count);
+    }
+
+    public int shardReads() {
+        return shardReads.get();
+    }
+
+    private void shards(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] body = ("{\"count\":" + shards.orElse(0) + "}").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(shards.isPresent() ? 200 : 404, body.length);
+            shardReads.incrementAndGet();
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** The changes to members of shop/orders so far: each has the member's id and the body. */
+    public List<String> amendments() {
+        return amendments;
+    }
+
+    private void amend(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String id = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
+            amendments.add(id + " " + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, -1);
         }
     }
 

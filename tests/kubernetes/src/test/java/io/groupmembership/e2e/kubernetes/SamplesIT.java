@@ -121,6 +121,8 @@ class SamplesIT {
     private void aTerminatingPodLosesItsShardsWhileItStillAsks() {
         String pod = namespace.pods("app", "crawler").getFirst().getMetadata().getName();
 
+        // the shards stay, and only the nodes know of them
+        namespace.kubectl("patch", "gmg", "crawlers", "--type=merge", "-p", "{\"spec\":{\"shards\":null}}");
         namespace.kubectl("delete", "pod", pod, "--grace-period=600", "--wait=false");
 
         awaitNoShards(pod);
