@@ -1,6 +1,9 @@
 import io.groupmembership.protocol.client.Shards;
+import java.io.IOException;
 import java.net.URI;
-import java.util.Map;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -11,10 +14,9 @@ import org.apache.helix.HelixManagerFactory;
 import org.apache.helix.InstanceType;
 import org.apache.helix.NotificationContext;
 import org.apache.helix.manager.zk.ZKHelixAdmin;
+import org.apache.helix.model.InstanceConfig;
 import org.apache.helix.model.LeaderStandbySMD;
 import org.apache.helix.model.Message;
-import org.apache.helix.model.builder.HelixConfigScopeBuilder;
-import org.apache.helix.model.HelixConfigScope.ConfigScopeProperty;
 import org.apache.helix.participant.statemachine.StateModel;
 import org.apache.helix.participant.statemachine.StateModelFactory;
 import org.apache.helix.participant.statemachine.StateModelInfo;
@@ -22,7 +24,8 @@ import org.apache.helix.participant.statemachine.Transition;
 
 /**
  * The worker of {@code gm bench peers shards}. It prints the shards on which it may work whenever they change, and after
- * a pause. Arguments: {@code COUNT gm}, {@code COUNT helix SERVERS CLUSTER ID} or {@code COUNT controller SERVERS CLUSTER}.
+ * a pause. Arguments: {@code COUNT gm}, {@code COUNT helix SERVERS CLUSTER ID LOCK_FILE} or
+ * {@code COUNT controller SERVERS CLUSTER}.
  */
 public final class Sharder {
     private static final String MODEL = "LeaderStandby";
@@ -36,7 +39,7 @@ public final class Sharder {
         count = Integer.parseInt(arguments[0]);
         owns = switch (arguments[1]) {
             case "gm" -> gm();
-            case "helix" -> helix(arguments[2], arguments[3], arguments[4]);
+            case "helix" -> helix(arguments[2], arguments[3], arguments[4], Path.of(arguments[5]));
             default -> controller(arguments[2], arguments[3]);
         };
         for (long lookedNanos = System.nanoTime(); ; Thread.sleep(10)) {
@@ -77,7 +80,8 @@ public final class Sharder {
         return shard -> shards.token(shard).isPresent();
     }
 
-    private static IntPredicate helix(String servers, String cluster, String id) throws Exception {
+    private static IntPredicate helix(String servers, String cluster, String id, Path lock) throws Exception {
+        register(servers, cluster, id, lock);
         HelixManager manager = HelixManagerFactory.getZKHelixManager(cluster, id, InstanceType.PARTICIPANT, servers);
         manager.getStateMachineEngine().registerStateModelFactory(MODEL, new StateModelFactory<Partition>() {
             @Override
@@ -90,13 +94,21 @@ public final class Sharder {
         return LED::contains;
     }
 
+    /** One worker at a time: if Helix 1.4.3 sees another instance half added, it never gives the new one a shard. */
+    private static void register(String servers, String cluster, String id, Path lock) throws IOException {
+        ZKHelixAdmin admin = new ZKHelixAdmin(servers);
+        try (FileChannel file = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.lock();
+            admin.addInstance(cluster, new InstanceConfig.Builder().build(id));
+        } finally {
+            admin.close();
+        }
+    }
+
     /** One replica of a model that allows one leader: the usual way to get one owner. */
     private static IntPredicate controller(String servers, String cluster) throws Exception {
         ZKHelixAdmin admin = new ZKHelixAdmin(servers);
         admin.addCluster(cluster);
-        admin.setConfig(
-                new HelixConfigScopeBuilder(ConfigScopeProperty.CLUSTER).forCluster(cluster).build(),
-                Map.of("allowParticipantAutoJoin", "true"));
         admin.addStateModelDef(cluster, MODEL, LeaderStandbySMD.build());
         admin.addResource(cluster, "work", count, MODEL, "FULL_AUTO");
         admin.rebalance(cluster, "work", 1);

@@ -76,7 +76,7 @@ func compareShards(here *workspace, gm *gmCluster, zooKeeper *zooKeeperCluster, 
 	servers := strings.Join(zooKeeper.addresses[:], ",")
 	for _, seconds := range []int{30, 15} {
 		helix := func(role, id string) *exec.Cmd {
-			words := sharder(fmt.Sprintf("-Dzk.session.timeout=%d000", seconds), role, servers, fmt.Sprint("sharded", seconds), id)
+			words := sharder(fmt.Sprintf("-Dzk.session.timeout=%d000", seconds), role, servers, fmt.Sprint("sharded", seconds), id, filepath.Join(here.directory, "helix.lock"))
 			return exec.Command(words[0], words[1:]...)
 		}
 		if err != nil {
