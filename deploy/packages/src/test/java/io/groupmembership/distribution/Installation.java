@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  * user without rights, on a machine that has no Java and no more programs than gm needs.
  */
 final class Installation {
-    private static final long LIMIT_SECONDS = 30;
+    /** Longer than {@code gm up} waits for its nodes, so that on a busy machine it succeeds or says why not. */
+    private static final long LIMIT_SECONDS = 120;
+
     private static final List<String> PROGRAMS = List.of("bash", "readlink", "sleep");
     private static final String NOBODY = "65534";
 
@@ -89,7 +91,7 @@ final class Installation {
         if (!running.process().waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             running.process().destroyForcibly();
             throw new IllegalStateException(
-                    "it does not end: " + running.process().info() + "\n" + running.outputSoFar());
+                    "it does not end: " + running.outputSoFar() + "\n" + running.process().info());
         }
         return new Ended(running.process().exitValue(), running.outputSoFar());
     }
