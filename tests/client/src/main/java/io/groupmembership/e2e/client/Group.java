@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -121,6 +122,11 @@ public record Group(Nodes nodes, String namespace, String name) {
         return await("removal of " + memberId)
                 .atMost(Nodes.LIMIT)
                 .until(() -> removal(memberId), removal -> !removal.isMissingNode());
+    }
+
+    /** When the leader of the nodes proposed that removal, by its clock. */
+    public Instant awaitRemovalTime(String memberId) {
+        return Instant.parse(awaitRemoval(memberId).required("removedAt").asText());
     }
 
     /** What every node says; missing where one knows of no removal, or of another. */

@@ -3,6 +3,7 @@ package io.groupmembership.e2e.leaders;
 import io.groupmembership.protocol.client.Shards;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class ShardOwners {
         private final String name;
         private final Set<Integer> started = ConcurrentHashMap.newKeySet();
         private final CompletableFuture<Shards> shards = new CompletableFuture<>();
+        private volatile Instant startedAt = Instant.EPOCH;
 
         private Owner(String name) {
             this.name = name;
@@ -40,8 +42,14 @@ public final class ShardOwners {
             return Set.copyOf(started);
         }
 
+        /** When it last started a shard. */
+        public Instant startedAt() {
+            return startedAt;
+        }
+
         @Override
         public void start(int shard, long token) {
+            startedAt = Instant.now();
             begins(this, shard, token);
             started.add(shard);
         }

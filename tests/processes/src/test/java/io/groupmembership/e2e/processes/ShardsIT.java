@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -173,14 +174,9 @@ class ShardsIT {
             drain(group, Integer.toString(1 - round % 2), true);
             awaitShards(both.get(round % 2), 1);
         }
-        List<Duration> gaps = owners.newGaps().stream().sorted().toList();
+        List<Duration> gaps = owners.newGaps();
         assertThat(gaps).hasSizeGreaterThanOrEqualTo(rounds);
-        System.out.printf(
-                Locale.ROOT,
-                "%d handovers: median %.1f ms, p99 %.1f ms%n",
-                gaps.size(),
-                gaps.get(gaps.size() / 2).toNanos() / 1e6,
-                gaps.get(gaps.size() * 99 / 100).toNanos() / 1e6);
+        print("handovers", gaps);
 
         String leader = cluster.leader();
         cluster.kill(leader);
@@ -188,6 +184,40 @@ class ShardsIT {
         both.getFirst().shards().close();
         await().atMost(Nodes.LIMIT).ignoreExceptions().untilAsserted(() -> drain(group, "1", false));
         awaitShards(both.getLast(), 1);
+    }
+
+    /** Prints the time from the removal to the start of the last shard. */
+    @Test
+    void theShardsOfACrashedMemberStartAfterItsRemoval() throws Exception {
+        Group group = group("crashes", 100).withPolicy(Group.QUICK);
+        Owner heir = application(group, "heir");
+        List<Duration> times = new ArrayList<>();
+        for (int left = Boolean.getBoolean("gm.soak") ? 21 : 1; left > 0; left--) {
+            String id = "owner-" + left;
+            Owner owner = application(group, id);
+            drain(group, "heir", true);
+            awaitShards(owner, 100);
+            drain(group, "heir", false);
+
+            agent(id).signal(Signal.KILL);
+
+            awaitShards(heir, 100);
+            times.add(Duration.between(group.awaitRemovalTime(id), heir.startedAt()));
+            owner.shards().close();
+        }
+        assertThat(times).allMatch(Duration::isPositive);
+        print("crashes", times);
+    }
+
+    private static void print(String what, List<Duration> times) {
+        List<Duration> sorted = times.stream().sorted().toList();
+        System.out.printf(
+                Locale.ROOT,
+                "%d %s: median %.1f ms, p99 %.1f ms%n",
+                sorted.size(),
+                what,
+                sorted.get(sorted.size() / 2).toNanos() / 1e6,
+                sorted.get(sorted.size() * 99 / 100).toNanos() / 1e6);
     }
 
     private Path commands(Group group, String id) throws IOException {
