@@ -90,8 +90,8 @@ final class Installation {
     Ended await(Running running) throws IOException, InterruptedException {
         if (!running.process().waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             running.process().destroyForcibly();
-            throw new IllegalStateException(
-                    "it does not end: " + running.outputSoFar() + "\n" + running.process().info());
+            throw new IllegalStateException("it does not end: " + running.outputSoFar() + "\n"
+                    + running.process().info());
         }
         return new Ended(running.process().exitValue(), running.outputSoFar());
     }
