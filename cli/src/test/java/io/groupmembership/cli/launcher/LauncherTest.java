@@ -403,7 +403,7 @@ final class LauncherTest {
         Files.createDirectories(home.resolve("node/membership/src/test"));
         program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
 
-        for (String name : List.of("FleetFaultsIT", "ChaosIT", "GapIT")) {
+        for (String name : List.of("FleetFaultsIT", "ChaosIT", "GapIT", "ShardsIT", "ShardsSoak")) {
             testClass("node", name, "");
         }
 
@@ -416,6 +416,8 @@ final class LauncherTest {
         assertThat(gm("soak", "simulator").out()).doesNotContain("passed").contains("--minutes 60");
         assertThat(gm("soak", "gaps").exitCode()).isZero();
         assertThat(Files.readString(home.resolve("mvn.log"))).contains("-Dit.test=GapIT");
+        assertThat(gm("soak", "shards").exitCode()).isZero();
+        assertThat(Files.readString(home.resolve("mvn.log"))).contains("-Dit.test=ShardsIT", "-Dit.test=ShardsSoak");
         assertThat(gm("soak", "chaoss").exitCode()).isEqualTo(2);
         assertThat(gm("soak", "--minutes", "x").err()).contains("--minutes: must be a number of minutes");
     }
