@@ -40,6 +40,18 @@ class AgentProcessTest extends AgentProcesses {
         assertThat(errors()).isEmpty();
     }
 
+    @Test
+    void aSilentStreamIsKeptIfHeartbeatsCarryNoLaterView() throws Exception {
+        node.raw(": the last sign of life\n\n");
+        member();
+        awaitSaid("member payments/a");
+
+        await().during(Duration.ofSeconds(2)).untilAsserted(() -> {
+            assertThat(errors()).isEmpty();
+            assertThat(node.watchesSeen()).hasSize(1);
+        });
+    }
+
     /** Starts an agent, and is told by it that the member leads. */
     private Process leader(String... command) throws IOException {
         int port = FreePorts.next();

@@ -23,6 +23,9 @@ public final class FakeMonitor implements AutoCloseable {
 
     private static final int PATIENCE_MILLIS = 10_000;
 
+    /** Never ahead of the {@link FakeNode}, or any pause of its stream would make the agent warn and open another. */
+    private static final long VIEW = 0;
+
     private final DatagramSocket socket;
     private final InetSocketAddress member;
     private final DatagramSeal seal = new DatagramSeal();
@@ -57,7 +60,7 @@ public final class FakeMonitor implements AutoCloseable {
     /** @param repeatMillis after how long it wants the ack again, if it has not confirmed it */
     public void ping(long incarnation, int repeatMillis) throws IOException {
         Datagram ping = new Datagram();
-        ping.bePing(key.id(), HASH, incarnation, EPOCH, ++sequence, 9, repeatMillis);
+        ping.bePing(key.id(), HASH, incarnation, EPOCH, ++sequence, VIEW, repeatMillis);
         send(ping);
     }
 
@@ -70,7 +73,7 @@ public final class FakeMonitor implements AutoCloseable {
     public void confirm(Datagram ack, int leaseMillis) throws IOException {
         Datagram confirmation = new Datagram();
         confirmation.beConfirmation(
-                key.id(), HASH, ack.incarnation(), EPOCH, ++sequence, 9, leaseMillis, ack.memberSentNanos());
+                key.id(), HASH, ack.incarnation(), EPOCH, ++sequence, VIEW, leaseMillis, ack.memberSentNanos());
         send(confirmation);
     }
 
