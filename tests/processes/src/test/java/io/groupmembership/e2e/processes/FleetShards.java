@@ -78,7 +78,10 @@ final class FleetShards implements Started.Part {
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8), 512);
             // each event is one chunk, and the chunk of length 0 ends the stream
             for (String line = lines.readLine(); line != null && !line.equals("0"); line = lines.readLine()) {
-                JsonNode list = JSON.readTree(line.startsWith(DATA) ? line.substring(DATA.length()) : "");
+                if (!line.startsWith(DATA)) {
+                    continue;
+                }
+                JsonNode list = JSON.readTree(line.substring(DATA.length()));
                 if (list.has("kept")) {
                     heardAt = Instant.now();
                     kept.put(id, list.required("kept").size());
