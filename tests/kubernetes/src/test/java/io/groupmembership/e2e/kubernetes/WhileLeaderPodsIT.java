@@ -167,6 +167,8 @@ class WhileLeaderPodsIT {
         namespace.await(
                 "the late command has ended",
                 () -> log(before.pod()).contains("stopped " + before.pod() + " token " + before.token()));
+        // the file checks no token, so it may have a late line, which the next test would blame on its own fault
+        writers.forget();
     }
 
     @Test

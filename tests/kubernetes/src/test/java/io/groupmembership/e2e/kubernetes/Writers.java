@@ -66,6 +66,7 @@ final class Writers {
     private final Kubernetes kubernetes = Kubernetes.get();
     private final Namespace namespace;
     private final String directory;
+    private long firstLine = 1;
 
     Writers(Namespace namespace) {
         this.namespace = namespace;
@@ -86,10 +87,15 @@ final class Writers {
 
     /** From the first line with this token on. */
     List<Line> since(long token) {
-        return onVolume("sed -n '/^" + token + " /,$p' lines")
+        return onVolume("tail -n +" + firstLine + " lines | sed -n '/^" + token + " /,$p'")
                 .lines()
                 .map(Line::of)
                 .toList();
+    }
+
+    /** Hides the lines so far from {@link #since}. */
+    void forget() {
+        firstLine = Long.parseLong(onVolume("wc -l <lines").strip()) + 1;
     }
 
     /** Whether the writer goes on after SIGTERM. */
