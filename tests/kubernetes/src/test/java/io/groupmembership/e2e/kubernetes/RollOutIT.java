@@ -185,7 +185,7 @@ class RollOutIT {
                 mostEndpoints.get(),
                 operator.memory() >> 20);
         assertThat(groupWrites.lost() || sliceWrites.lost()).isFalse();
-        // 1 a second, and 20 of all kinds; and a little, as a watch tells some of them later than others
+        // 1 a second, and 20 of all kinds; and a little, because some reach the API server later than others
         assertThat(mostOfGroup).isBetween(1, 12);
         assertThat(sliceWrites.count()).isPositive();
         assertThat(most).isLessThanOrEqualTo(220);

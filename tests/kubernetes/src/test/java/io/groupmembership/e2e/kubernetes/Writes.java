@@ -1,8 +1,10 @@
 package io.groupmembership.e2e.kubernetes;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -11,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** When objects of one kind were written, as a watch tells it: each write is one event. */
-final class Writes<T> implements Watcher<T> {
+final class Writes<T extends HasMetadata> implements Watcher<T> {
     private final Queue<Long> times = new ConcurrentLinkedQueue<>();
     private final Consumer<T> listener;
     private volatile boolean lost;
@@ -24,9 +26,17 @@ final class Writes<T> implements Watcher<T> {
     @Override
     public void eventReceived(Action action, T object) {
         if (action == Action.ADDED || action == Action.MODIFIED || action == Action.DELETED) {
-            times.add(System.nanoTime());
+            times.add(action == Action.DELETED ? Instant.now().getEpochSecond() : secondOfLastWrite(object));
             listener.accept(object);
         }
+    }
+
+    /** By the API server's clock, because a watch that stalls delivers the events of several seconds at once. */
+    private static long secondOfLastWrite(HasMetadata object) {
+        return object.getMetadata().getManagedFields().stream()
+                .mapToLong(fields -> Instant.parse(fields.getTime()).getEpochSecond())
+                .max()
+                .orElseThrow();
     }
 
     @Override
@@ -57,7 +67,7 @@ final class Writes<T> implements Watcher<T> {
         int most = 0;
         for (long time : sorted) {
             window.add(time);
-            while (time - window.getFirst() >= within.toNanos()) {
+            while (time - window.getFirst() >= within.toSeconds()) {
                 window.removeFirst();
             }
             most = Math.max(most, window.size());
