@@ -228,10 +228,10 @@ class AgentProcessTest extends AgentProcesses {
 
     @Test
     void nothingIsLeftOfTheCommandOfAnAgentThatWasKilled() throws Exception {
-        Process agent = member("--", "sh", "-c", "(sleep 300 & echo $!); sleep 300 | cat; echo over");
-        awaitOut("\n");
+        Process agent = member("--", "sh", "-c", "(sleep 300 & echo $!); sleep 300 | (echo up; cat); echo over");
+        awaitOut("up\n");
         List<ProcessHandle> started = new ArrayList<>(agent.descendants().toList());
-        ProcessHandle.of(Long.parseLong(outText().strip())).ifPresent(started::add);
+        ProcessHandle.of(Long.parseLong(outText().replace("up", "").strip())).ifPresent(started::add);
         assertThat(started).hasSizeGreaterThan(3);
 
         agent.destroyForcibly();
