@@ -49,8 +49,8 @@ class MembershipTest {
     private final Heartbeats heartbeats = new Heartbeats() {
         @Override
         public void adopt(long incarnation, Optional<HeartbeatKey> key) {
-            answeredFor.set(incarnation);
             key.ifPresent(known -> keyIds.add(known.id()));
+            answeredFor.set(incarnation);
         }
 
         @Override
@@ -121,9 +121,11 @@ class MembershipTest {
         return join.body().substring(at, at + 36);
     }
 
+    /** Also waits for the heartbeats, which learn of a join after the board. */
     private void awaitMember(long incarnation) {
-        await().until(() ->
-                board.now().state() == MemberState.MEMBER && board.now().incarnation() == incarnation);
+        await().until(() -> board.now().state() == MemberState.MEMBER
+                && board.now().incarnation() == incarnation
+                && answeredFor.get() == incarnation);
     }
 
     /** This board has no lease, without which the member never says that it leads. */
