@@ -40,6 +40,8 @@
 
     <!-- what the product stands on -->
     <quarkus.platform.version>3.36.1</quarkus.platform.version>
+    <netty.version>4.1.141.Final</netty.version>
+    <jackson.version>2.21.9</jackson.version>
     <ratis.version>3.3.0</ratis.version>
     <josdk.version>5.3.2</josdk.version>
     <jctools.version>4.0.6</jctools.version>
@@ -102,6 +104,9 @@
       <!-- newer than the platform, until that has it: the test processes of a module share a file, and earlier versions
            fail if one reads it while another writes it (quarkusio/quarkus#54579) -->
       <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-test-common</artifactId><version>3.37.0</version></dependency>
+      <!-- these have security fixes that the platform's versions lack; the first import wins -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.quarkus.platform</groupId><artifactId>quarkus-bom</artifactId><version>${quarkus.platform.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId><version>${project.version}</version></dependency>
