@@ -101,6 +101,14 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} has {{ $value | humanize1024 }}B of disk left, and ends when it is full'
           runbook: docs/alerts.md#groupmembershipdisknearlyfull
 
+      - alert: GroupMembershipLimitNearlyReached
+        expr: max by (gm_cluster, limit) (gm_limit_used / gm_limit_max) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }} uses {{ $value | humanizePercentage }} of its limit "{{ $labels.limit }}", and refuses what does not fit'
+          runbook: docs/alerts.md#groupmembershiplimitnearlyreached
+
       # Certificates are normally renewed with at least a third of their life left.
       - alert: GroupMembershipCertificateEnds
         expr: |

@@ -200,6 +200,23 @@ tests:
               summary: 'Group membership shop/demo: node demo-0 has 51.2MiB of disk left, and ends when it is full'
               runbook: docs/alerts.md#groupmembershipdisknearlyfull
 
+  - name: a cluster that fills up
+    interval: 1m
+    input_series:
+      - {series: 'gm_limit_used{gm_cluster="shop/demo", pod="demo-0", limit="memory"}', values: '70x4 85x15'}
+      - {series: 'gm_limit_max{gm_cluster="shop/demo", pod="demo-0", limit="memory"}', values: '100x20'}
+      - {series: 'gm_limit_used{gm_cluster="shop/demo", pod="demo-0", limit="store"}', values: '79x20'}
+      - {series: 'gm_limit_max{gm_cluster="shop/demo", pod="demo-0", limit="store"}', values: '100x20'}
+    alert_rule_test:
+      - {alertname: GroupMembershipLimitNearlyReached, eval_time: 8m}
+      - alertname: GroupMembershipLimitNearlyReached
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, gm_cluster: shop/demo, limit: memory}
+            exp_annotations:
+              summary: 'Group membership shop/demo uses 85% of its limit "memory", and refuses what does not fit'
+              runbook: docs/alerts.md#groupmembershiplimitnearlyreached
+
   # the time begins at 0: a certificate of 100 hours, issued 90 hours ago, and one issued an hour ago
   - name: a certificate that nobody renews
     interval: 1m

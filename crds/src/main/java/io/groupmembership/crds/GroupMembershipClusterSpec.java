@@ -156,7 +156,7 @@ public record GroupMembershipClusterSpec(
         return new ResourceRequirementsBuilder()
                 .addToRequests("cpu", new Quantity("100m"))
                 .addToRequests("memory", new Quantity("256Mi"))
-                .addToLimits("memory", new Quantity("768Mi"))
+                .addToLimits("memory", new Quantity("2Gi"))
                 .build();
     }
 

@@ -137,7 +137,7 @@ spec:
                   description: The resource requests and limits of a node's container. If you set this, set all of it.
                   default:
                     requests: {cpu: 100m, memory: 256Mi}
-                    limits: {memory: 768Mi}
+                    limits: {memory: 2Gi}
                   x-kubernetes-validations:
                     - rule: >-
                         !has(self.requests) || !has(self.limits) || self.requests.all(name, !(name in self.limits)

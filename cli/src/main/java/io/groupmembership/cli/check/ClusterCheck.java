@@ -10,6 +10,7 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Nodes;
+import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,12 +19,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks whether the nodes work, have a majority, survive the next failure, and monitor every member. */
+/** Checks whether the nodes work, have a majority, survive the next failure, monitor every member, and have room. */
 final class ClusterCheck {
     private final ServerOptions.Target target;
     private final Duration limit;
     private final List<Finding> findings = new ArrayList<>();
     private final Set<String> stalled = new HashSet<>();
+    private List<RaftState.Limit> limits = List.of();
 
     ClusterCheck(ServerOptions.Target target, Duration limit) {
         this.target = target;
@@ -45,6 +47,7 @@ final class ClusterCheck {
                 .filter(finding -> !findings.contains(finding))
                 .forEach(findings::add);
         outcome.stalled().ifPresent(stalled::add);
+        limits = limits.isEmpty() ? outcome.limits() : limits;
         return outcome.works();
     }
 
@@ -67,6 +70,7 @@ final class ClusterCheck {
                         : Finding.ok("a majority is up; " + nodes.leader() + " leads"));
         live(nodes.nodes());
         members(nodes.nodes(), groups.groups());
+        findings.addAll(LimitsCheck.run(limits));
     }
 
     private static <T> T read(ApiClient client, String path, Class<T> type) {

@@ -32,12 +32,14 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
     /**
      * @param works whether the node is worth asking about the cluster
      * @param stalled its nodeId, if it runs but makes no progress
+     * @param limits empty if the node does not tell them
      */
-    record Outcome(boolean works, Optional<String> stalled, List<Finding> findings) {}
+    record Outcome(boolean works, Optional<String> stalled, List<RaftState.Limit> limits, List<Finding> findings) {}
 
     Outcome run() {
         // first, because a node with a stuck state machine answers nothing else
-        Optional<Outcome> stall = stall();
+        Optional<RaftState> raft = raftState();
+        Optional<Outcome> stall = raft.flatMap(NodeCheck::stall);
         if (stall.isPresent()) {
             return stall.get();
         }
@@ -50,11 +52,12 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
             return new Outcome(
                     false,
                     Optional.empty(),
+                    List.of(),
                     List.of(Finding.failed(server + " does not answer: " + reason(e), advice)));
         }
         List<Finding> findings = new ArrayList<>(List.of(Finding.ok(server + " answers")));
         findings.addAll(certificates());
-        return new Outcome(true, Optional.empty(), findings);
+        return new Outcome(true, Optional.empty(), raft.map(RaftState::limits).orElse(List.of()), findings);
     }
 
     /** Without the general advice for a server that can't be reached, because the finding has its own. */
@@ -69,14 +72,16 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
                 type);
     }
 
-    private Optional<Outcome> stall() {
-        RaftState state;
+    private Optional<RaftState> raftState() {
         try {
-            state = read("/v1/raft", RaftState.class);
+            return Optional.of(read("/v1/raft", RaftState.class));
         } catch (CliFailure e) {
             // the caller may lack this right; any other failure happens again with the next request
             return Optional.empty();
         }
+    }
+
+    private static Optional<Outcome> stall(RaftState state) {
         return Optional.ofNullable(state.stall())
                 .map(stall -> Finding.failed(
                         state.nodeId() + " makes no progress: for "
@@ -86,7 +91,7 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
                             case "majority" -> "check the other nodes, their disks, and the network to them";
                             default -> "restart it; kill -QUIT first, to get its threads for a bug report";
                         }))
-                .map(finding -> new Outcome(false, Optional.of(state.nodeId()), List.of(finding)));
+                .map(finding -> new Outcome(false, Optional.of(state.nodeId()), List.of(), List.of(finding)));
     }
 
     private List<Finding> certificates() {

@@ -60,6 +60,26 @@ final class CheckCommandTest {
     }
 
     @Test
+    void aLimitThatIsNearlyReachedIsAWarning() {
+        // the fields of all three answers that the check reads
+        String answer = """
+                {"leader":"node-1","term":3,"nodes":[],"groups":[],"limits":[\
+                {"name":"memory","used":429496730,"max":536870912},{"name":"store","used":79,"max":100},\
+                {"name":"groups","used":0,"max":10000}]}\
+                """;
+        try (CannedServer server =
+                new CannedServer(exchange -> CannedServer.send(exchange, 200, "application/json", answer))) {
+            GmRun run = GmRun.of(server.url(), "check");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
+            assertThat(run.out().lines())
+                    .contains(
+                            "ok       limits in use: store 79 %, groups 0 %",
+                            "warning  the state takes 409 of 512 MiB that the smallest heap has room for");
+        }
+    }
+
+    @Test
     void oneNodeAloneIsAWarning() {
         try (CannedServer server = cluster("node-1:4")) {
             GmRun run = GmRun.of(server.url(), "check");

@@ -15,9 +15,11 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Metrics of the node's state, its streams and its Raft group, read on demand.
@@ -73,6 +75,10 @@ class NodeMetrics implements MeterBinder {
                     .tag("part", part.word())
                     .register(registry);
         }
+        for (String name : RaftState.Limit.NAMES) {
+            ofLimit(registry, "gm.limit.used", "How much of this limit the cluster uses", name, RaftState.Limit::used);
+            ofLimit(registry, "gm.limit.max", "The limit; what exceeds it is refused", name, RaftState.Limit::max);
+        }
         Gauge.builder("gm.watchers", watches, WatchStats::watchers)
                 .description("Streams of changes that this node serves")
                 .register(registry);
@@ -83,6 +89,26 @@ class NodeMetrics implements MeterBinder {
         Gauge.builder("gm.answers.encoded", bodies, EncodedBodies::reservedBytes)
                 .description("Large answers being sent")
                 .baseUnit("bytes")
+                .register(registry);
+    }
+
+    private void ofLimit(
+            MeterRegistry registry,
+            String name,
+            String description,
+            String limit,
+            ToDoubleFunction<RaftState.Limit> figure) {
+        Gauge.builder(
+                        name,
+                        replica,
+                        from -> Stream.ofNullable(from.status().state().limits())
+                                .flatMap(List::stream)
+                                .filter(one -> one.name().equals(limit))
+                                .mapToDouble(figure)
+                                .findFirst()
+                                .orElse(Double.NaN))
+                .description(description)
+                .tag("limit", limit)
                 .register(registry);
     }
 

@@ -56,7 +56,8 @@ public final class DivisionStatus {
             boolean caughtUp,
             RaftState.@Nullable Contents contents,
             RaftState.@Nullable Stall stall,
-            List<String> settlingNodes) {
+            List<String> settlingNodes,
+            List<RaftState.Limit> limits) {
         DivisionInfo info = division.getInfo();
         Optional<TermIndex> last = lastEntry(division);
         Optional<String> leader = Optional.ofNullable(info.getLeaderId()).map(PeerNames::nodeId);
@@ -82,7 +83,8 @@ public final class DivisionStatus {
                 PeerNames.peer(PeerNames.peer(identity.self())),
                 contents,
                 stall,
-                settlingNodes.isEmpty() ? null : settlingNodes);
+                settlingNodes.isEmpty() ? null : settlingNodes,
+                limits);
         return new RaftStatus(state, leader, standing(division, caughtUp).ready());
     }
 
@@ -151,7 +153,8 @@ public final class DivisionStatus {
                 voters,
                 term,
                 leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING,
-                MembershipStateMachine.formatSupportOf(division));
+                MembershipStateMachine.formatSupportOf(division),
+                Optional.of(MembershipStateMachine.capacityOf(division)));
     }
 
     /**

@@ -3,16 +3,17 @@ package io.groupmembership.node.raft;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
-import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.ratis.AgreedConfiguration;
 import io.groupmembership.node.raft.ratis.CommitUrgency;
+import io.groupmembership.node.raft.ratis.LogPurge;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
@@ -59,6 +60,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects Ratis with the replicated state: entries in, results out, snapshots to disk and back.
@@ -68,6 +71,8 @@ import org.jspecify.annotations.Nullable;
  * with a closed division.
  */
 public final class MembershipStateMachine extends BaseStateMachine implements TransportHooks {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipStateMachine.class);
+
     /** The number of log entries before a failed snapshot is retried. */
     private static final int ENTRIES_AFTER_FAILURE = 100;
 
@@ -80,6 +85,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final Snapshots storage = new Snapshots();
     private final CommitUrgency urgency = new CommitUrgency(System.nanoTime());
     private volatile @Nullable RaftWrites writes;
+    private long logBytes;
     private long bytesSinceSnapshot;
     private long snapshotFailedAt = Long.MIN_VALUE;
 
@@ -93,7 +99,9 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         boolean isFitToLead();
 
-        /** The log has grown by {@link RaftSettings#SNAPSHOT_BYTES} since the last snapshot. */
+        StateSize capacity();
+
+        /** The log has grown by {@link RaftSettings#logBytes} since the last snapshot. */
         void snapshotWanted();
 
         /** There is a new leader, perhaps this node. */
@@ -140,6 +148,10 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         return ((MembershipStateMachine) division.getStateMachine()).formats;
     }
 
+    static StateSize capacityOf(RaftServer.Division division) {
+        return ((MembershipStateMachine) division.getStateMachine()).events.capacity();
+    }
+
     // ---- lifecycle
 
     @Override
@@ -149,6 +161,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                         () -> {
                             super.initialize(server, groupId, newRaftStorage);
                             writes = new RaftWrites(newRaftStorage);
+                            logBytes = RaftSettings.logBytes(
+                                    newRaftStorage.getStorageDir().getRoot().toPath());
                             storage.init(newRaftStorage);
                             load(storage.getLatestSnapshot());
                         },
@@ -212,7 +226,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         List<Result> results = holder.apply(entry, logEntry.getIndex());
         updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
         bytesSinceSnapshot += data.size();
-        if (bytesSinceSnapshot > RaftSettings.untilSnapshot(RaftSettings.SNAPSHOT_BYTES, nodeId)) {
+        if (bytesSinceSnapshot > RaftSettings.untilSnapshot(logBytes, nodeId)) {
             bytesSinceSnapshot = 0;
             events.snapshotWanted();
         }
@@ -276,6 +290,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
         bytesSinceSnapshot = 0;
         snapshotFailedAt = Long.MIN_VALUE;
+        LogPurge.keepAtMost(logBytes, division(getGroupId()), last.getIndex());
         return last.getIndex();
     }
 
@@ -312,10 +327,10 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         }
         File file = snapshot.getFile().getPath().toFile();
         try (BufferedInputStream in = new BufferedInputStream(new FileInputStream(file), 1 << 16)) {
-            MembershipState state = Snapshot.read(in, file.length(), clusterId);
             TermIndex last = SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file);
+            holder.replace(() -> Snapshot.read(in, file.length(), clusterId), last.getIndex());
             setLastAppliedTermIndex(last);
-            holder.replace(state, last.getIndex());
+            LOG.info("loaded the snapshot at entry {} ({} KiB)", last.getIndex(), file.length() >> 10);
         } catch (CorruptDataException e) {
             throw new DamagedDataException(
                     "the snapshot " + file + " can't be read (" + e.getMessage() + "). " + RaftVolume.advice(nodeId),
@@ -356,6 +371,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 "the new term",
                 written -> written.writeDownTerm(
                         division(groupMemberId.getGroupId()).getInfo().getCurrentTerm()));
+        LOG.info("{} leads", PeerNames.nodeId(newLeaderId));
         events.leaderIs(newLeaderId);
     }
 

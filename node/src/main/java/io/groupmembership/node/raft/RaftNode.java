@@ -6,6 +6,7 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -15,6 +16,8 @@ import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.Recovery;
 import io.groupmembership.node.identity.Volume;
+import io.groupmembership.node.raft.budget.Budget;
+import io.groupmembership.node.raft.budget.Capacity;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
 import io.groupmembership.node.raft.commit.GroupCommit.CommitFigures;
@@ -23,6 +26,7 @@ import io.groupmembership.node.raft.progress.Part;
 import io.groupmembership.node.raft.progress.Watchdog;
 import io.groupmembership.node.raft.ratis.Reconnection;
 import io.groupmembership.node.raft.replica.FormatGate;
+import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.node.raft.replica.Replica;
@@ -95,6 +99,7 @@ public final class RaftNode implements Replica {
     private final Function<MembershipState, Long> longestLease;
     private final FormatSupport formats;
     private final StateHolder holder;
+    private final Budget budget;
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
     private final DivisionStatus view;
@@ -147,6 +152,8 @@ public final class RaftNode implements Replica {
         this.settings = settings;
         this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
+        this.budget = new Budget(
+                identity.self().nodeId(), Capacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
         this.groupId = RaftGroupId.valueOf(identity.groupId());
         this.peerId = RaftPeerId.valueOf(identity.self().peerId());
         this.view = new DivisionStatus(identity);
@@ -218,8 +225,11 @@ public final class RaftNode implements Replica {
         BatchSender sender = new BatchSender(division, client, reconnection, scheduler);
         GroupCommit commit = new GroupCommit(
                 new SecureRandom().nextLong(),
-                settings.queueCapacity(),
-                settings.requestTimeout().toNanos(),
+                new GroupCommit.Limits(
+                        settings.queueCapacity(),
+                        Capacity.queueBytes(),
+                        settings.requestTimeout().toNanos()),
+                budget,
                 sender::send,
                 holder::whenApplied);
         commit.start();
@@ -229,6 +239,11 @@ public final class RaftNode implements Replica {
                 new DivisionPeers(division, questions), holder::whenApplied, commit::barrier, settings.queueCapacity());
         running = new Running(server, division, sender, commit, link, questions, reads);
         watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));
+        var _ = scheduler.scheduleWithFixedDelay(
+                new CapacityPoll(division, questions, identity.dataDirectory(), budget),
+                0,
+                CapacityPoll.PERIOD.toMillis(),
+                TimeUnit.MILLISECONDS);
         catchUp(commit);
         var _ = scheduler.scheduleWithFixedDelay(this::note, PROVEN_MILLIS, PROVEN_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -256,6 +271,7 @@ public final class RaftNode implements Replica {
     private void catchUp(GroupCommit commit) {
         var _ = commit.barrier().thenCompose(_ -> reachEpoch(commit)).whenComplete((_, failure) -> {
             if (failure == null && epochReached) {
+                budget.caughtUp();
                 caughtUp = true;
             } else if (!stopping) {
                 try {
@@ -317,6 +333,11 @@ public final class RaftNode implements Replica {
         @Override
         public boolean isFitToLead() {
             return watchdog.isFitToLead();
+        }
+
+        @Override
+        public StateSize capacity() {
+            return budget.ownCapacity();
         }
 
         @Override
@@ -404,7 +425,16 @@ public final class RaftNode implements Replica {
         if (now == null) {
             return notStarted();
         }
-        return new FormatGate(this, now.commit::submit).submit(request);
+        return new FormatGate(this, checked -> submit(checked, now)).submit(request);
+    }
+
+    /** A refusal for lack of room counts only after a barrier: this node may not have applied a deletion yet. */
+    private static CompletableFuture<Result> submit(Request request, Running now) {
+        return now.commit
+                .submit(request)
+                .exceptionallyCompose(failure -> failure instanceof FullException
+                        ? now.reads.barrier().thenCompose(_ -> now.commit.submit(request))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -465,7 +495,12 @@ public final class RaftNode implements Replica {
         Optional<RaftState.Contents> contents = holder.readAtOnce(
                 state -> new RaftState.Contents(state.groupCount(), state.memberCount(), state.keyCount()));
         return view.of(
-                now.division, caughtUp, contents.orElse(null), watchdog.stall().orElse(null), settlingNodes);
+                now.division,
+                caughtUp,
+                contents.orElse(null),
+                watchdog.stall().orElse(null),
+                settlingNodes,
+                budget.limits());
     }
 
     /** Sets the nodes that {@link #status} reports as settling. */

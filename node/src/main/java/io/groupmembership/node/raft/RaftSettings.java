@@ -2,6 +2,7 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.raft.budget.Capacity;
 import io.groupmembership.node.raft.ratis.PatchedGrpcTransport;
 import io.groupmembership.node.raft.storage.RaftVolume;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -26,8 +27,10 @@ final class RaftSettings {
     /** The largest log entry: a batch of joins from the largest request body, with its stamp. */
     static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
 
-    /** A snapshot is taken after about this much log, even if it has few entries: see {@link #untilSnapshot}. */
-    static final long SNAPSHOT_BYTES = 64L * 1024 * 1024;
+    /** Leaders of fcad2efe and older send parts of snapshots that are a few bytes above 16 MiB. */
+    private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("17MB");
+
+    private static final long LOG_BYTES = 64L * 1024 * 1024;
 
     private RaftSettings() {}
 
@@ -57,7 +60,7 @@ final class RaftSettings {
         GrpcConfigKeys.Client.setPort(properties, self.clientPort());
         GrpcConfigKeys.Admin.setHost(properties, bind);
         GrpcConfigKeys.Admin.setPort(properties, self.raftAdminPort());
-        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(2 * ENTRY_MAX.getSize()));
+        GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
     }
 
     private static void timing(RaftProperties properties, NodeSettings settings) {
@@ -86,16 +89,17 @@ final class RaftSettings {
         // if this is on, a follower refuses all further appends after its log has refused one, for example because two
         // streams of a leader sent the same entries
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("32MB"));
+        // whatever the cache's limit, Ratis keeps on the heap the last two segments, and one for each slow follower
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("9MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);
         // PatchedAppender gathers entries; the default also delays one that has nothing to wait for
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
-        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));
-        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("64MB"));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
+        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("32MB"));
+        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
         // by default, each advance of the commit index is a log entry of its own: that speeds up restarts, but doubles
         // the number of entries
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
@@ -112,16 +116,28 @@ final class RaftSettings {
         return atLeast + atLeast * Math.floorMod(nodeId.hashCode(), 7) / 20;
     }
 
+    /**
+     * A snapshot is taken after about this much log, even if it has few entries, and at most as much stays after it.
+     *
+     * @param volume the node's data directory
+     */
+    static long logBytes(Path volume) {
+        return Math.min(LOG_BYTES, Capacity.volumeBytes(volume) / 16);
+    }
+
     /** Purges the log after snapshots, which is off by default. */
     private static void snapshots(RaftProperties properties, long entries) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, entries);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
+        // with its header, a part of the default size is larger than older nodes accept. On a slow link, a large part
+        // also looks like silence
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("512KB"));
         // otherwise, while one peer is down, all others keep every log entry
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        // so that a follower that was away briefly can catch up from the log
+        // so that a follower that was away briefly can catch up from the log; LogPurge bounds their bytes
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 1_000);
     }
 
@@ -130,7 +146,7 @@ final class RaftSettings {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, of(requestTimeout));
-        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(2 * ENTRY_MAX.getSize()));
+        GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
         return properties;
     }
 

@@ -220,6 +220,9 @@ class DamagedVolumeTest {
 
     private static Stream<Case> snapshots() {
         return Stream.of(
+                mended(
+                        "snapshots: moved aside for a received one",
+                        v -> Files.move(v.file("sm"), v.file("sm").resolveSibling("sm.tmp20261229"))),
                 mended("newest snapshot: a flipped bit", v -> VolumeCopy.flipMiddle(v.file(ANY_SNAPSHOT))),
                 mended("newest snapshot: cut", v -> VolumeCopy.halve(v.file(ANY_SNAPSHOT))),
                 mended("newest snapshot: zeros", v -> VolumeCopy.zeroSecondHalf(v.file(ANY_SNAPSHOT))),

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param stall null if the node makes progress or is idle, and from a node of an older version
  * @param settlingNodes the nodeIds of nodes whose seats are about to move, or have just moved; null if there are none, or
  *     if no member has three seats
+ * @param limits how full the cluster is, measured every two seconds; null from a node of an older version, and while
+ *     the node has no Raft server
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
@@ -42,10 +44,57 @@ public record RaftState(
         @Nullable Peer self,
         @Nullable Contents contents,
         @Nullable Stall stall,
-        @Nullable List<String> settlingNodes) {
+        @Nullable List<String> settlingNodes,
+        @Nullable List<Limit> limits) {
     public RaftState {
         // a node of an older version does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;
+    }
+
+    /** Without limits. */
+    public RaftState(
+            String clusterId,
+            long recoveryEpoch,
+            String nodeId,
+            String peerId,
+            String role,
+            long term,
+            @Nullable String leader,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            long lastLogTerm,
+            long lastLogIndex,
+            List<Peer> peers,
+            List<Peer> oldPeers,
+            List<String> silentPeers,
+            @Nullable String clusterName,
+            @Nullable Peer self,
+            @Nullable Contents contents,
+            @Nullable Stall stall,
+            @Nullable List<String> settlingNodes) {
+        this(
+                clusterId,
+                recoveryEpoch,
+                nodeId,
+                peerId,
+                role,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                snapshotIndex,
+                lastLogTerm,
+                lastLogIndex,
+                peers,
+                oldPeers,
+                silentPeers,
+                clusterName,
+                self,
+                contents,
+                stall,
+                settlingNodes,
+                null);
     }
 
     /** Without settling nodes. */
@@ -177,6 +226,30 @@ public record RaftState(
      * @param reason for people
      */
     public record Stall(String part, long millis, String reason) {}
+
+    /**
+     * How much of a limit the cluster uses.
+     *
+     * @param name one of {@link #NAMES}; a later version may add others
+     */
+    public record Limit(String name, long used, long max) {
+        /** Bytes of the state on the smallest heap. */
+        public static final String MEMORY = "memory";
+
+        /** Bytes of the state on the smallest volume. */
+        public static final String DISK = "disk";
+
+        /** Bytes of keys and values. */
+        public static final String STORE = "store";
+
+        public static final String GROUPS = "groups";
+        public static final String SHARDS = "shards";
+
+        /** Heartbeats a second of members with three seats. */
+        public static final String HEARTBEATS = "heartbeats";
+
+        public static final List<String> NAMES = List.of(MEMORY, DISK, STORE, GROUPS, SHARDS, HEARTBEATS);
+    }
 
     /** The amount of committed data on the node. */
     public record Contents(int groups, int members, int keys) {}

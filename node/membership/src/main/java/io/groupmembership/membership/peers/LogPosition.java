@@ -2,11 +2,13 @@ package io.groupmembership.membership.peers;
 
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -17,8 +19,10 @@ import java.util.OptionalInt;
  * @param commitIndex the commit index, if the node leads in this term and has committed an entry of it; otherwise
  *     {@link #NOT_LEADING}
  * @param formats the format levels that the node accepts
+ * @param capacity the largest state that the node can hold; empty from nodes of fcad2efe and older
  */
-public record LogPosition(List<String> voters, long term, long commitIndex, FormatSupport formats) {
+public record LogPosition(
+        List<String> voters, long term, long commitIndex, FormatSupport formats, Optional<StateSize> capacity) {
     public static final long NOT_LEADING = -1;
 
     private static final int VERSION = 1;
@@ -28,7 +32,7 @@ public record LogPosition(List<String> voters, long term, long commitIndex, Form
 
     /** The position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
-        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()));
+        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()), Optional.empty());
     }
 
     public byte[] encode() {
@@ -37,9 +41,9 @@ public record LogPosition(List<String> voters, long term, long commitIndex, Form
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
         // nodes that know only level 2 read this, and nothing after it
         out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
-        return out.putSize(formats.known())
-                .putSize(formats.heldAt().orElse(NOT_HELD))
-                .toByteArray();
+        out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD));
+        capacity.ifPresent(room -> out.putLong(room.memoryBytes()).putLong(room.diskBytes()));
+        return out.toByteArray();
     }
 
     /**
@@ -60,7 +64,10 @@ public record LogPosition(List<String> voters, long term, long commitIndex, Form
         for (int i = 0; i < count; i++) {
             voters.add(in.getString(TEXT_BYTES));
         }
-        return new LogPosition(List.copyOf(voters), term, commitIndex, readFormats(in));
+        FormatSupport formats = readFormats(in);
+        Optional<StateSize> capacity =
+                in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
+        return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity);
     }
 
     private static FormatSupport readFormats(WireReader in) {

@@ -116,6 +116,10 @@ final class KvStore {
     }
 
     private static long size(String key, byte[] value) {
-        return OVERHEAD_BYTES + key.length() + (long) value.length;
+        return size(key, value.length);
+    }
+
+    static long size(String key, long valueBytes) {
+        return OVERHEAD_BYTES + key.length() + valueBytes;
     }
 }

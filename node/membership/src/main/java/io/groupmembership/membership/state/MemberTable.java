@@ -30,6 +30,7 @@ final class MemberTable {
     private final List<Chunk> chunks = new ArrayList<>();
     private @Nullable Member[] slots = new @Nullable Member[SMALLEST_TABLE];
     private int size;
+    private long describedBytes;
 
     /** References after the count are cleared, so that removed members can be collected. */
     private static final class Chunk {
@@ -71,6 +72,21 @@ final class MemberTable {
         return size;
     }
 
+    /** The bytes of all specs, with those of the successors that wait. */
+    long describedBytes() {
+        return describedBytes;
+    }
+
+    private static int describedBytes(Member member) {
+        return member.spec().packedBytes() + successorBytes(member);
+    }
+
+    static int successorBytes(Member member) {
+        return member.revocation() == null
+                ? 0
+                : member.revocation().successor().map(MemberSpec::packedBytes).orElse(0);
+    }
+
     Optional<Member> find(String memberId) {
         byte[] id = MemberSpec.idBytes(memberId);
         return Optional.ofNullable(slots[slotOf(id, MemberSpec.hash(id))]);
@@ -100,6 +116,7 @@ final class MemberTable {
         }
         last.members[last.count++] = member;
         size++;
+        describedBytes += describedBytes(member);
         if (size * 3 > slots.length * 2) {
             rehash(slots.length * 2);
         } else {
@@ -112,6 +129,7 @@ final class MemberTable {
         int chunkIndex = chunkOf(member.incarnation());
         Chunk chunk = chunks.get(chunkIndex);
         int at = chunk.find(member.incarnation());
+        describedBytes -= describedBytes(chunk.at(at));
         System.arraycopy(chunk.members, at + 1, chunk.members, at, chunk.count - at - 1);
         chunk.members[--chunk.count] = null;
         if (chunk.count == 0) {
@@ -144,7 +162,9 @@ final class MemberTable {
     /** Replaces the object with the same id and incarnation. */
     void replace(Member member) {
         Chunk chunk = chunks.get(chunkOf(member.incarnation()));
-        chunk.members[chunk.find(member.incarnation())] = member;
+        int at = chunk.find(member.incarnation());
+        describedBytes += describedBytes(member) - describedBytes(chunk.at(at));
+        chunk.members[at] = member;
         slots[slotOf(member.spec())] = member;
     }
 

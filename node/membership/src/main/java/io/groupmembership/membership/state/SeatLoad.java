@@ -22,6 +22,10 @@ final class SeatLoad {
         parts -= member.hasSeats() ? partsOfMember(policy) : 0;
     }
 
+    long heartbeats() {
+        return parts / PARTS;
+    }
+
     boolean isEmpty() {
         return parts == 0;
     }

@@ -3,8 +3,10 @@ package io.groupmembership.membership.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.wire.CorruptDataException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -65,8 +67,11 @@ class ReadQuorumTest {
     @Test
     void aPositionIsReadAsItWasWritten() {
         LogPosition position = new LogPosition(FIVE, 4, 1L << 40);
+        LogPosition withCapacity =
+                new LogPosition(FIVE, 4, 17, position.formats(), Optional.of(new StateSize(1L << 33, 5)));
 
         assertThat(LogPosition.decode(position.encode())).isEqualTo(position);
+        assertThat(LogPosition.decode(withCapacity.encode())).isEqualTo(withCapacity);
         assertThatThrownBy(() -> LogPosition.decode(new byte[] {9, 0}))
                 .isInstanceOf(CorruptDataException.class)
                 .hasMessageContaining("version 9");

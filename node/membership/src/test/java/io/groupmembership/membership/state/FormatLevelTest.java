@@ -12,6 +12,7 @@ import io.groupmembership.membership.peers.LogPosition;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -108,6 +109,7 @@ class FormatLevelTest {
     }
 
     private static String position(OptionalInt heldAt) {
-        return HexFormat.of().formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt)).encode());
+        return HexFormat.of()
+                .formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt), Optional.empty()).encode());
     }
 }

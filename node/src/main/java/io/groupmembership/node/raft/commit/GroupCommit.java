@@ -5,11 +5,13 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.membership.state.StateMeter;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * load: a log entry costs each node dozens of thread switches, whatever its size. It then waits briefly for the callers
  * that were just answered ({@link BatchLinger}).
  *
- * <p>The limits are {@code queueCapacity} requests, as many waiting reads, and one batch in progress of at most
- * {@value #MAX_REQUESTS} requests or {@value #MAX_BYTES} bytes; requests beyond them are refused at once. Every caller
- * gets an answer within the request timeout; requests that are still queued then are never sent.
+ * <p>Requests beyond the {@link Limits} are refused at once. One batch is in progress, of at most {@value #MAX_REQUESTS}
+ * requests or {@value #MAX_BYTES} bytes. Every caller gets an answer within the request timeout; requests that are still
+ * queued then are never sent.
  *
  * <p>This class is long because the queue, the readers and the batch in progress change together, under one lock.
  */
@@ -44,8 +46,8 @@ public final class GroupCommit implements AutoCloseable {
     private static final long SWEEP_NANOS = 100_000_000;
 
     private final long origin;
-    private final int queueCapacity;
-    private final long timeoutNanos;
+    private final Limits limits;
+    private final Admission admission;
     private final Sender sender;
     private final Function<Long, CompletableFuture<Void>> whenApplied;
     private final Thread thread = Thread.ofPlatform().name("group-commit").unstarted(this::run);
@@ -54,6 +56,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private final ArrayDeque<Reader> readers = new ArrayDeque<>();
+    private long queuedBytes;
     private @Nullable UnderWay underWay;
     private BatchLinger gathering = BatchLinger.NONE;
     private long lastSequence;
@@ -69,6 +72,23 @@ public final class GroupCommit implements AutoCloseable {
         CompletableFuture<BatchSender.Reply> send(ByteString batch, BooleanSupplier wanted);
     }
 
+    /** Decides which requests of a batch may go into the log. Called for one batch after the other. */
+    public interface Admission {
+        /**
+         * @param settled completes once this node has applied the batch, or has given it up
+         * @return for each request, why it is refused
+         */
+        List<Optional<RuntimeException>> refusals(List<Request> batch, CompletableFuture<?> settled);
+    }
+
+    /**
+     * What may wait for a batch. Requests that can't enlarge the state have twice the room, so that no flood of writes
+     * or joins keeps out a leave or a handover.
+     *
+     * @param requests also the limit for reads
+     */
+    public record Limits(int requests, long bytes, long timeoutNanos) {}
+
     private record Waiting(
             Request request, CompletableFuture<Result> result, long deadlineNanos, int bytes, Executor loop) {}
 
@@ -83,13 +103,13 @@ public final class GroupCommit implements AutoCloseable {
      */
     public GroupCommit(
             long origin,
-            int queueCapacity,
-            long timeoutNanos,
+            Limits limits,
+            Admission admission,
             Sender sender,
             Function<Long, CompletableFuture<Void>> whenApplied) {
         this.origin = origin;
-        this.queueCapacity = queueCapacity;
-        this.timeoutNanos = timeoutNanos;
+        this.limits = limits;
+        this.admission = admission;
         this.sender = sender;
         this.whenApplied = whenApplied;
     }
@@ -103,16 +123,21 @@ public final class GroupCommit implements AutoCloseable {
         Waiting waiting = new Waiting(
                 request,
                 result,
-                System.nanoTime() + timeoutNanos,
+                System.nanoTime() + limits.timeoutNanos,
                 CommandSize.estimate(request.command()),
                 EventLoops.current());
+        int room = StateMeter.mayGrow(request.command()) ? 1 : 2;
         lock.lock();
         try {
-            RuntimeException refusal = refusal(queue.size(), "requests");
+            RuntimeException refusal = refusal(
+                    queue.size(),
+                    queue.size() / room < limits.requests && queuedBytes / room < limits.bytes,
+                    "requests");
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
             }
             queue.add(waiting);
+            queuedBytes += waiting.bytes;
             wakeWhenIdle();
         } finally {
             lock.unlock();
@@ -121,10 +146,10 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     public CompletableFuture<Void> barrier() {
-        Reader reader = new Reader(new CompletableFuture<>(), System.nanoTime() + timeoutNanos);
+        Reader reader = new Reader(new CompletableFuture<>(), System.nanoTime() + limits.timeoutNanos);
         lock.lock();
         try {
-            RuntimeException refusal = refusal(readers.size(), "reads");
+            RuntimeException refusal = refusal(readers.size(), readers.size() < limits.requests, "reads");
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
             }
@@ -143,13 +168,11 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private @Nullable RuntimeException refusal(int waiting, String what) {
+    private @Nullable RuntimeException refusal(int waiting, boolean hasRoom, String what) {
         if (closed) {
             return shuttingDown();
         }
-        return waiting < queueCapacity
-                ? null
-                : new OverloadedException(queueCapacity + " " + what + " are already waiting; try again later");
+        return hasRoom ? null : new OverloadedException(waiting + " " + what + " are already waiting; try again later");
     }
 
     public CommitFigures figures() {
@@ -184,8 +207,6 @@ public final class GroupCommit implements AutoCloseable {
                 if (hasWork()) {
                     next = take();
                     underWay = next;
-                    batches++;
-                    requests += next.requests.size();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -195,8 +216,31 @@ public final class GroupCommit implements AutoCloseable {
                 expired.forEach(Runnable::run);
             }
             if (next != null) {
-                send(next);
+                CompletableFuture<Void> settled = new CompletableFuture<>();
+                admitted(next, settled).ifPresent(content -> send(content, settled));
             }
+        }
+    }
+
+    /** Runs without the lock, because the admission may wait for the state. Empty if nothing is left to send. */
+    private Optional<UnderWay> admitted(UnderWay taken, CompletableFuture<Void> settled) {
+        List<Optional<RuntimeException>> refusals =
+                admission.refusals(taken.requests.stream().map(Waiting::request).toList(), settled);
+        List<Waiting> admitted = new ArrayList<>(refusals.size());
+        for (int i = 0; i < refusals.size(); i++) {
+            Waiting waiting = taken.requests.get(i);
+            refusals.get(i).ifPresentOrElse(waiting.result::completeExceptionally, () -> admitted.add(waiting));
+        }
+        lock.lock();
+        try {
+            underWay = admitted.isEmpty() && taken.readers.isEmpty()
+                    ? null
+                    : new UnderWay(admitted, taken.readers, taken.deadlineNanos, taken.full);
+            batches += underWay == null ? 0 : 1;
+            requests += admitted.size();
+            return Optional.ofNullable(underWay);
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -216,7 +260,7 @@ public final class GroupCommit implements AutoCloseable {
         for (Waiting next = queue.peek();
                 next != null && taken.size() < MAX_REQUESTS && (taken.isEmpty() || bytes + next.bytes <= MAX_BYTES);
                 next = queue.peek()) {
-            taken.add(queue.remove());
+            taken.add(dequeue());
             bytes += next.bytes;
             deadline = next.deadlineNanos;
         }
@@ -229,7 +273,13 @@ public final class GroupCommit implements AutoCloseable {
         return new UnderWay(taken, waitingReaders, deadline, !queue.isEmpty());
     }
 
-    private void send(UnderWay content) {
+    private Waiting dequeue() {
+        Waiting first = queue.remove();
+        queuedBytes -= first.bytes;
+        return first;
+    }
+
+    private void send(UnderWay content, CompletableFuture<Void> settled) {
         long sequence = ++lastSequence;
         long sentNanos = System.nanoTime();
         Batch batch = new Batch(
@@ -241,6 +291,11 @@ public final class GroupCommit implements AutoCloseable {
                 .thenCompose(bytes ->
                         sender.send(bytes, () -> System.nanoTime() - content.deadlineNanos < 0 && !closed))
                 .whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        var _ = whenApplied.apply(reply.logIndex()).thenAccept(settled::complete);
+                    } else {
+                        settled.complete(null);
+                    }
                     BatchLinger next = ended(content, sentNanos);
                     if (failure == null) {
                         complete(content, reply);
@@ -345,7 +400,7 @@ public final class GroupCommit implements AutoCloseable {
         }
         lastSweepNanos = now;
         while (!queue.isEmpty() && now - queue.peek().deadlineNanos >= 0) {
-            Waiting waiting = queue.remove();
+            Waiting waiting = dequeue();
             expired.add(() -> waiting.result.completeExceptionally(
                     new UnavailableException(NO_MAJORITY + "; nothing was done", false)));
         }

@@ -4,18 +4,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link CommitUrgency} wait a few milliseconds for the next entry.
  *
- * <p>It also carries out what {@link FollowerSilence} and {@link LostAnswer} decide.
+ * <p>It also carries out what {@link FollowerSilence} and {@link LostAnswer} decide, and leaves snapshots to {@link
+ * SnapshotSender}.
  */
 final class PatchedAppender extends GrpcLogAppender {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
@@ -38,7 +36,7 @@ final class PatchedAppender extends GrpcLogAppender {
     /** How long after an entry was sent the news of its commit may wait for the next one. */
     private static final long QUIET_MILLIS = 5;
 
-    private final AtomicLong snapshotParts = new AtomicLong();
+    private final SnapshotSender snapshots = new SnapshotSender(this);
     private final LostAnswer lostAnswer = new LostAnswer();
     private final AwaitForSignal signal;
     private final CommitUrgency urgency;
@@ -46,6 +44,9 @@ final class PatchedAppender extends GrpcLogAppender {
     private volatile boolean quiet;
     /** Used by the appender's thread only. */
     private long lastCommitSent = -1;
+
+    /** Whether the follower gets only heartbeats, because it needs a snapshot. Used by the appender's thread only. */
+    private boolean needsSnapshot;
 
     PatchedAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
@@ -105,6 +106,9 @@ final class PatchedAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        if (needsSnapshot) {
+            return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
+        }
         repeatIfLost();
         if (!heartbeat && gatheringMillis() > 0) {
             return null;
@@ -126,6 +130,9 @@ final class PatchedAppender extends GrpcLogAppender {
 
     @Override
     public long getWaitTimeMs() {
+        if (needsSnapshot) {
+            return getHeartbeatWaitTimeMs();
+        }
         long gathering = gatheringMillis();
         long millis = gathering > 0 ? gathering : super.getWaitTimeMs();
         if (!quiet) {
@@ -157,7 +164,7 @@ final class PatchedAppender extends GrpcLogAppender {
                 long stored = getFollower().getMatchIndex();
                 if (silence.needsNewConnections(
                         Duration.ofMillis(getFollower().getLastRpcResponseTime().elapsedTimeMs()),
-                        stored + snapshotParts.get(),
+                        stored + snapshots.answeredParts(),
                         stored < getRaftLog().getFlushIndex(),
                         System.nanoTime())) {
                     peers().reconnect(getFollowerId());
@@ -169,12 +176,15 @@ final class PatchedAppender extends GrpcLogAppender {
         }
     }
 
+    /** Ratis calls this before each request. It always gets null, so that it never sends a snapshot itself. */
     @Override
-    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String id, SnapshotInfo snapshot) {
-        return Iterables.transform(super.newInstallSnapshotRequests(id, snapshot), part -> {
-            snapshotParts.incrementAndGet();
-            return part;
-        });
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        SnapshotInfo snapshot = super.shouldInstallSnapshot();
+        needsSnapshot = snapshot != null;
+        if (snapshot != null) {
+            snapshots.sendIfDue(snapshot);
+        }
+        return null;
     }
 
     private void repeatIfLost() {

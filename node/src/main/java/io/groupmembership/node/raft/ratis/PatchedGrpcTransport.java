@@ -40,7 +40,8 @@ public final class PatchedGrpcTransport implements RpcType {
                     ? PositionService.answer(
                             server.intercept(replies)
                                     .intercept(new JoiningNode(replies::server))
-                                    .intercept(new LateSnapshot(replies::server)),
+                                    .intercept(new LateSnapshot(replies::server))
+                                    .intercept(new AbandonedSnapshots(replies::server)),
                             replies::server)
                     : server;
         });

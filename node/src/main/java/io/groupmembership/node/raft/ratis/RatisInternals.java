@@ -1,19 +1,24 @@
 package io.groupmembership.node.raft.ratis;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 
 /**
- * All private methods of Ratis that the workarounds call. They are needed only in rare faults, so they are resolved at
+ * All private parts of Ratis that the workarounds use. They are needed only in rare faults, so they are resolved at
  * the start: a node with another version of Ratis then fails at once.
  */
 final class RatisInternals {
@@ -27,6 +32,10 @@ final class RatisInternals {
     private static final Method REMOVE_APPENDERS = method("LeaderStateImpl", "stopAndRemoveSenders", Collection.class);
     private static final Method ADD_APPENDERS =
             method("LeaderStateImpl", "addSenders", Collection.class, long.class, boolean.class);
+
+    private static final Method PURGE = method(SegmentedRaftLog.class, "purgeImpl", long.class);
+    private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
+    private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
 
     private RatisInternals() {}
 
@@ -63,16 +72,54 @@ final class RatisInternals {
         added.forEach(appender -> ((LogAppender) appender).start());
     }
 
+    /** Deletes the closed segments up to an entry, however few entries remain. */
+    static void purge(RaftLog log, long index) {
+        call(PURGE, log, index);
+    }
+
+    /** The connection over which the appender sends entries. */
+    static RaftServerProtocolServiceStub connection(GrpcLogAppender appender) {
+        try {
+            return (RaftServerProtocolServiceStub) STUB.get(call(CLIENT, appender));
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(STUB + " can't be read", e);
+        }
+    }
+
     private static Method method(String className, String name, Class<?>... parameters) {
         try {
-            Method method = Class.forName(
-                            "org.apache.ratis.server.impl." + className, false, RaftServer.class.getClassLoader())
-                    .getDeclaredMethod(name, parameters);
+            return method(
+                    Class.forName(
+                            "org.apache.ratis.server.impl." + className, false, RaftServer.class.getClassLoader()),
+                    name,
+                    parameters);
+        } catch (ClassNotFoundException e) {
+            throw missing(className, e);
+        }
+    }
+
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            Method method = type.getDeclaredMethod(name, parameters);
             method.setAccessible(true);
             return method;
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Ratis has no " + className + "." + name, e);
+        } catch (NoSuchMethodException e) {
+            throw missing(type.getSimpleName() + "." + name, e);
         }
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw missing(type.getSimpleName() + "." + name, e);
+        }
+    }
+
+    private static LinkageError missing(String what, ReflectiveOperationException cause) {
+        return new LinkageError("this version of Ratis has no " + what, cause);
     }
 
     private static Object call(Method method, Object target, Object... arguments) {

@@ -18,6 +18,7 @@ public interface Replica {
      * @return completes with the result. Fails within the request timeout with an {@link UnavailableException} if there
      *     is no majority (it says whether the outcome is unknown), or at once with an {@link OverloadedException}.
      *     Fails with a {@link FormatLevelException} if it needs a format level that the cluster can't reach now.
+     *     Fails with a {@link FullException} if the nodes have no room for it.
      *     Never blocks; dependent futures may run on a thread of Ratis and must not block it.
      */
     CompletableFuture<Result> submit(Request request);

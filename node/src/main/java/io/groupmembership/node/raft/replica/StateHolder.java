@@ -9,6 +9,7 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of this node, with one writer and many readers.
@@ -30,7 +32,9 @@ public final class StateHolder {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final List<StateListener> listeners = new CopyOnWriteArrayList<>();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
-    private MembershipState state;
+    /** Null while a snapshot is loaded, and if that has failed. */
+    private @Nullable MembershipState state;
+
     private long appliedIndex = -1;
 
     public StateHolder(MembershipState initial) {
@@ -51,7 +55,7 @@ public final class StateHolder {
     public <T> T read(Function<MembershipState, T> reader) {
         lock.readLock().lock();
         try {
-            return reader.apply(state);
+            return reader.apply(state());
         } finally {
             lock.readLock().unlock();
         }
@@ -63,7 +67,7 @@ public final class StateHolder {
             return Optional.empty();
         }
         try {
-            return Optional.of(reader.apply(state));
+            return Optional.ofNullable(state).map(reader);
         } finally {
             lock.readLock().unlock();
         }
@@ -74,7 +78,7 @@ public final class StateHolder {
         List<Result> results;
         lock.writeLock().lock();
         try {
-            results = state.apply(entry, logIndex, events);
+            results = state().apply(entry, logIndex, events);
         } finally {
             lock.writeLock().unlock();
         }
@@ -86,10 +90,25 @@ public final class StateHolder {
         return results;
     }
 
-    /** Replaces the state with one from a snapshot. */
-    public void replace(MembershipState loaded, long logIndex) {
+    private MembershipState state() {
+        if (state == null) {
+            throw new UnavailableException("this node could not load its snapshot", false);
+        }
+        return state;
+    }
+
+    /** Reads the state of a snapshot. */
+    public interface Loader {
+        MembershipState load() throws IOException;
+    }
+
+    /** Replaces the state. Readers wait meanwhile, because the heap has no room for the old state beside the new one. */
+    public void replace(Loader snapshot, long logIndex) throws IOException {
+        MembershipState loaded;
         lock.writeLock().lock();
         try {
+            state = null;
+            loaded = snapshot.load();
             state = loaded;
         } finally {
             lock.writeLock().unlock();

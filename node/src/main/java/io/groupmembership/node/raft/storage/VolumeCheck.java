@@ -5,6 +5,7 @@ import io.groupmembership.node.raft.storage.LogSegment.Flaw;
 import io.groupmembership.node.raft.storage.ReachedFile.Reached;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -61,6 +62,7 @@ final class VolumeCheck {
     List<LogSegment> run() throws IOException {
         VoteFile vote = vote();
         deleteTree(temporary);
+        finishInstallation();
         SnapshotFile.deleteLeftovers(snapshots);
         List<LogSegment> log = LogSegment.all(current, _ -> {});
         long base = snapshot(log);
@@ -114,6 +116,22 @@ final class VolumeCheck {
     }
 
     // ---- the snapshot
+
+    /**
+     * Ratis installs a received snapshot in three steps: it moves the directory of snapshots aside, moves the new one
+     * into its place, and deletes the old one. The process may have died between them.
+     */
+    private void finishInstallation() throws IOException {
+        try (DirectoryStream<Path> aside = Files.newDirectoryStream(snapshots.resolveSibling("."), "sm.tmp*")) {
+            for (Path old : aside) {
+                if (Files.exists(snapshots)) {
+                    deleteTree(old);
+                } else {
+                    Files.move(old, snapshots);
+                }
+            }
+        }
+    }
 
     /** Returns the index of the newest intact snapshot, -1 if there is none. */
     private long snapshot(List<LogSegment> log) throws IOException {

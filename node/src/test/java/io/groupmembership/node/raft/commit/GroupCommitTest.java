@@ -11,6 +11,8 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.node.raft.replica.FullException;
+import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
@@ -28,15 +30,30 @@ import org.junit.jupiter.api.Test;
 
 class GroupCommitTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int QUEUE_BYTES = 4 << 20;
+    private static final int TOO_LARGE = -1;
 
     private final Leader leader = new Leader();
     private final CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
     private GroupCommit commit = started(Duration.ofSeconds(30), 10_000);
 
     private GroupCommit started(Duration timeout, int queueCapacity) {
-        GroupCommit made = new GroupCommit(7, queueCapacity, timeout.toNanos(), leader, index -> applied);
+        GroupCommit made = new GroupCommit(
+                7,
+                new GroupCommit.Limits(queueCapacity, QUEUE_BYTES, timeout.toNanos()),
+                this::refusals,
+                leader,
+                index -> applied);
         made.start();
         return made;
+    }
+
+    private List<Optional<RuntimeException>> refusals(List<Request> batch, CompletableFuture<?> settled) {
+        return batch.stream()
+                .map(request -> Optional.<RuntimeException>of(new FullException("full"))
+                        .filter(_ -> request.command() instanceof Command.KvPut put
+                                && put.key().equals("" + TOO_LARGE)))
+                .toList();
     }
 
     @AfterEach
@@ -82,6 +99,46 @@ class GroupCommitTest {
     private static Request put(int key) {
         return new Request(
                 Optional.empty(), new Command.KvPut(String.valueOf(key), new byte[0], new KvCondition.Always()));
+    }
+
+    @Test
+    void largeValuesFillTheQueueByTheirBytesButLeaveRoomForADeletion() {
+        var _ = commit.submit(put(0));
+        leader.awaitBatch(0);
+        Request large =
+                new Request(Optional.empty(), new Command.KvPut("1", new byte[512 << 10], new KvCondition.Always()));
+        for (int i = 0; i < 8; i++) {
+            assertThat(commit.submit(large)).isNotDone();
+        }
+
+        assertThat(commit.submit(large).exceptionNow()).isInstanceOf(OverloadedException.class);
+        assertThat(commit.submit(new Request(Optional.empty(), new Command.KvDelete("1", new KvCondition.Always()))))
+                .isNotDone();
+
+        leader.answer(0);
+        leader.awaitBatch(1);
+        assertThat(commit.submit(put(2)))
+                .as("a write after the queue has moved")
+                .isNotDone();
+    }
+
+    @Test
+    void aRefusedRequestStaysOutOfTheLog() throws Exception {
+        assertThat(commit.submit(put(TOO_LARGE)))
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(FullException.class);
+        var _ = commit.submit(put(0));
+        assertThat(leader.awaitBatch(0).requests()).hasSize(1);
+        CompletableFuture<Result> refused = commit.submit(put(TOO_LARGE));
+        CompletableFuture<Result> admitted = commit.submit(put(2));
+
+        leader.answer(0);
+
+        assertThat(leader.awaitBatch(1).requests()).hasSize(1);
+        leader.answer(1);
+        assertThat(get(admitted)).isEqualTo(new Result.Written(2, true));
+        assertThat(refused).isCompletedExceptionally();
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -191,7 +248,12 @@ class GroupCommitTest {
     void aReaderWaitsUntilThisNodeHasAppliedItsBarrier() throws Exception {
         commit.close();
         CompletableFuture<Void> caughtUp = new CompletableFuture<>();
-        commit = new GroupCommit(7, 100, PATIENCE.toNanos(), leader, index -> caughtUp);
+        commit = new GroupCommit(
+                7,
+                new GroupCommit.Limits(100, QUEUE_BYTES, PATIENCE.toNanos()),
+                this::refusals,
+                leader,
+                index -> caughtUp);
         commit.start();
         CompletableFuture<Void> reader = commit.barrier();
         leader.awaitBatch(0);

@@ -1,0 +1,129 @@
+package io.groupmembership.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.Limits;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower misses so many large values that it needs a snapshot, which is larger than any message. */
+@Tag("slow")
+class LargeSnapshotTest {
+    private static final int KEYS = 40;
+
+    private TestCluster cluster;
+    private String behind;
+    private List<String> running;
+    private RaftStorageDirectory volume;
+
+    @BeforeEach
+    void stopAFollower(@TempDir Path directory) throws IOException {
+        cluster = new TestCluster(directory, 3).startAll();
+        behind = cluster.follower();
+        volume = division(behind).getRaftStorage().getStorageDir();
+        cluster.stop(behind);
+        running = cluster.nodeIds().stream().filter(id -> !id.equals(behind)).toList();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void aFailedTransferIsExplainedAndRepeatedUntilTheFollowerHasAll20MiB() throws IOException {
+        // given snapshots whose damage the follower notices only at the end of a transfer
+        int rounds = writeUntilTheLogIsPurged();
+        running.forEach(cluster::stop);
+        running.forEach(cluster::start);
+        flipABitOfEachSnapshot();
+
+        try (LogLines lines = LogLines.of("io.groupmembership.node.raft.ratis.SnapshotSender")) {
+            // when
+            RaftNode follower = cluster.start(behind);
+            Path neverEnded = volume.getTmpDir().toPath().resolve("snapshot-of-a-dead-connection");
+            Files.createDirectories(neverEnded);
+
+            // then
+            await().atMost(TestCluster.PATIENCE)
+                    .untilAsserted(() -> assertThat(lines.all())
+                            .anySatisfy(line -> assertThat(line).contains(behind, "MD5 mismatch", "in 2 s")));
+            await().atMost(TestCluster.PATIENCE)
+                    .untilAsserted(() -> assertThat(volume.getTmpDir()).isEmptyDirectory());
+
+            // when
+            flipABitOfEachSnapshot();
+
+            // then
+            await().atMost(TestCluster.PATIENCE).until(() -> follower.status().ready());
+            assertThat(follower.read(MembershipState::keyCount)).isEqualTo(KEYS);
+            assertThat(follower.<byte[]>read(
+                            state -> state.kv("default/0").orElseThrow().value()))
+                    .isEqualTo(value(rounds));
+            assertThat(cluster.ends()).isEmpty();
+        }
+    }
+
+    /** Returns how often each key was written. That takes far fewer entries than Ratis alone would keep. */
+    private int writeUntilTheLogIsPurged() {
+        int round = 0;
+        while (running.stream().anyMatch(id -> division(id).getRaftLog().getStartIndex() < KEYS / 4)) {
+            assertThat(++round).as("rounds of 20 MiB until the log is purged").isLessThan(10);
+            for (int key = 0; key < KEYS; key++) {
+                Request put = new Request(
+                        Optional.empty(), new Command.KvPut("default/" + key, value(round), new KvCondition.Always()));
+                await().atMost(TestCluster.PATIENCE)
+                        .pollDelay(Duration.ZERO)
+                        .pollInSameThread()
+                        .ignoreExceptions()
+                        .untilAsserted(() ->
+                                cluster.node(running.getFirst()).submit(put).get());
+            }
+        }
+        return round;
+    }
+
+    private static byte[] value(int round) {
+        byte[] value = new byte[Limits.VALUE_BYTES];
+        Arrays.fill(value, (byte) round);
+        return value;
+    }
+
+    private RaftServer.Division division(String nodeId) {
+        return cluster.node(nodeId).division().orElseThrow();
+    }
+
+    private void flipABitOfEachSnapshot() throws IOException {
+        for (String nodeId : running) {
+            Path file = division(nodeId)
+                    .getStateMachine()
+                    .getLatestSnapshot()
+                    .getFiles()
+                    .getFirst()
+                    .getPath();
+            try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+                int first = bytes.read();
+                bytes.seek(0);
+                bytes.write(first ^ 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.groupmembership.node.raft.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Batch;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.StateSize;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.replica.FullException;
+import io.groupmembership.node.raft.replica.OverloadedException;
+import io.groupmembership.node.raft.replica.StateHolder;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.api.RaftState.Limit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BudgetTest {
+    private static final long MIB = 1 << 20;
+    private static final GroupKey GROUP = new GroupKey("default", "payments");
+    private static final byte[] VALUE = new byte[64 << 10];
+
+    private final StateHolder holder = new StateHolder(new MembershipState(UUID.randomUUID()));
+    private Budget budget = start(new StateSize(4 * MIB, 100 * MIB));
+    private long index;
+    private long nowNanos;
+
+    @Test
+    void keysStopAtNineTenthsAndJoinsAtTheBudget() {
+        assertThat(fill(BudgetTest::put))
+                .isInstanceOf(FullException.class)
+                .hasMessageContaining("3 of the 4 MiB that the heap of node-1 has room for");
+        assertThat(budget.size().memoryBytes()).isBetween(35 * MIB / 10, 36 * MIB / 10);
+
+        assertThat(fill(BudgetTest::join)).isInstanceOf(FullException.class);
+        assertThat(budget.size().memoryBytes()).isBetween(399 * MIB / 100, 4 * MIB);
+    }
+
+    @Test
+    void whatAddsNothingPassesInAFullCluster() {
+        var _ = fill(BudgetTest::put);
+        var _ = fill(BudgetTest::join);
+        budget.reported("node-2", new StateSize(MIB, MIB));
+
+        assertThat(List.of(
+                        put(0),
+                        join(0),
+                        new Command.Amend(
+                                GROUP, "m0", OptionalLong.empty(), List.of(new Command.Amendment.Drained(true))),
+                        new Command.Leave(GROUP, "m0", OptionalLong.empty()),
+                        new Command.KvDelete("default/0", new KvCondition.Always())))
+                .allSatisfy(command -> assertThat(submit(command)).isEmpty());
+    }
+
+    @Test
+    void aDeletionMakesRoomAtOnce() {
+        var _ = fill(BudgetTest::put);
+
+        var _ = submit(new Command.KvDelete("default/0", new KvCondition.Always()));
+
+        assertThat(submit(put(-1))).isEmpty();
+        assertThat(submit(put(-2))).isPresent();
+    }
+
+    @Test
+    void theSmallestNodeCountsUntilItLeavesTheCluster() {
+        budget.reported("node-2", new StateSize(100 * MIB, MIB));
+        budget.nodesAre(Set.of("node-1", "node-2", "node-3"));
+
+        assertThat(fill(BudgetTest::put)).hasMessageContaining("the volume of node-2");
+        budget.measureLimits();
+        assertThat(budget.limits()).contains(new Limit(Limit.DISK, budget.size().diskBytes(), MIB));
+
+        budget.nodesAre(Set.of("node-1", "node-3"));
+        assertThat(submit(put(-1))).isEmpty();
+    }
+
+    @Test
+    void whatOtherNodesHaveAddedCounts() {
+        assertThat(submit(put(-1))).isEmpty();
+        IntStream.range(0, 60).forEach(key -> apply(put(key)));
+        nowNanos += 50_000_000;
+
+        assertThat(submit(put(-2))).isPresent();
+    }
+
+    @Test
+    void requestsThatThisNodeHasNotAppliedYetCount() {
+        List<Request> batch =
+                IntStream.range(0, 30).mapToObj(key -> request(put(key))).toList();
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+
+        assertThat(budget.refusals(batch, settled)).allMatch(Optional::isEmpty);
+        assertThat(budget.refusals(batch, settled))
+                .filteredOn(Optional::isEmpty)
+                .hasSize(20);
+
+        // as if both batches had failed
+        settled.complete(null);
+        assertThat(budget.refusals(batch, settled)).allMatch(Optional::isEmpty);
+    }
+
+    @Test
+    void aNodeThatIsFarBehindAddsNothing() {
+        budget = start(new StateSize(1_000 * MIB, 1_000 * MIB));
+        var _ = budget.refusals(
+                IntStream.range(0, 500).mapToObj(key -> request(put(key))).toList(), new CompletableFuture<>());
+
+        assertThat(submit(put(-1))).containsInstanceOf(OverloadedException.class);
+    }
+
+    @Test
+    void aClusterThatStartsAboveItsBudgetCanReplaceItsMembersButNotGrow() {
+        IntStream.range(1_000, 5_000).forEach(member -> apply(join(member)));
+        budget.caughtUp();
+        assertThat(submit(join(9_000))).isPresent();
+
+        var _ = submit(new Command.Leave(GROUP, "m1000", OptionalLong.empty()));
+
+        assertThat(submit(join(9_000))).isEmpty();
+        assertThat(submit(join(9_001))).isPresent();
+    }
+
+    @Test
+    void theBudgetGrowsWithTheResources() {
+        assertThat(Capacity.of(384 * MIB, 960 * MIB)).isEqualTo(new StateSize(192 * MIB, 160 * MIB));
+        assertThat(Capacity.of(1_024 * MIB, 1_920 * MIB)).isEqualTo(new StateSize(512 * MIB, 320 * MIB));
+        assertThat(Capacity.of(4_096 * MIB, 1).memoryBytes()).isEqualTo(3_200 * MIB);
+    }
+
+    private Budget start(StateSize capacity) {
+        return new Budget("node-1", capacity, holder, () -> nowNanos);
+    }
+
+    /** Returns the first refusal. */
+    private RuntimeException fill(IntFunction<Command> command) {
+        return IntStream.range(0, 10_000)
+                .mapToObj(number -> submit(command.apply(number)))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Optional<RuntimeException> submit(Command command) {
+        Optional<RuntimeException> refusal = budget.refusals(
+                        List.of(request(command)), CompletableFuture.completedFuture(null))
+                .getFirst();
+        if (refusal.isEmpty()) {
+            apply(command);
+        }
+        return refusal;
+    }
+
+    private void apply(Command command) {
+        index++;
+        var _ = holder.apply(new Entry("node-1", 0, new Batch(1, index, index, List.of(request(command)))), index);
+    }
+
+    private static Request request(Command command) {
+        return new Request(Optional.empty(), command);
+    }
+
+    private static Command put(int key) {
+        return new Command.KvPut("default/" + key, VALUE, new KvCondition.Always());
+    }
+
+    private static Command join(int member) {
+        MemberSpec spec = MemberSpec.of(
+                "m" + member, "127.0.0.1:9", HeartbeatMode.TCP, "127.0.0.1:9", Optional.empty(), Map.of());
+        return new Command.Join(GROUP, List.of(new Command.Joiner(spec, OptionalLong.empty())));
+    }
+}
