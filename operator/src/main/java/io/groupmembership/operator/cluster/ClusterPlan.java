@@ -47,6 +47,8 @@ import java.util.stream.Stream;
  *       known to be gone, record that the cluster continues from it. Withdraw the request if it is no longer needed.
  *   <li>C is being changed: wait.
  *   <li>A peer of C has lost its volume, and its node is back as a new peer: remove the old peer.
+ *   <li>The leader can't send large snapshots, and its pod is outdated: move leadership to a node that can. If there is
+ *       none yet and C is to grow, restart a follower first, unless the majority needs it.
  *   <li>S is too small: increase it, unless there is an old volume at one of the new ordinals.
  *   <li>Nodes wait to be admitted: admit the first of them. If C has three or five nodes, wait until two can be
  *       admitted, so that C does not stay at an even size.
@@ -98,6 +100,7 @@ final class ClusterPlan {
                         plan::recoveryOver,
                         plan::changeInProgress,
                         plan::wipedPeer,
+                        plan::oldLeader,
                         plan::raise,
                         plan::admit,
                         plan::remove,
@@ -305,6 +308,26 @@ final class ClusterPlan {
             }
         }
         return Optional.empty();
+    }
+
+    /** Such a leader may run out of heap if a node that is admitted or restarted needs its snapshot. */
+    private Optional<ClusterStep> oldLeader() {
+        String leader = leading().nodeId();
+        if (seen.node(leader)
+                .filter(node -> node.outdated() && !node.sendsLargeSnapshots())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        return seen.nodes().stream()
+                .filter(node -> node.sendsLargeSnapshots() && node.ordinal() < seen.wanted() && seen.votes(node))
+                .filter(node -> node.ready() && node.takesPart() && !node.terminating())
+                .filter(node -> !leading().silentPeers().contains(node.peerId()))
+                .findFirst()
+                .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
+                .or(() -> seen.configuration().size() > 2
+                                && seen.wanted() > seen.configuration().size()
+                        ? roll()
+                        : Optional.empty());
     }
 
     private Optional<ClusterStep> raise() {

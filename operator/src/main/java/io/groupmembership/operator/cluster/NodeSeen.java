@@ -46,6 +46,11 @@ public record NodeSeen(
         return state.map(raft -> raft.peerId().equals(peerId)).orElse(false);
     }
 
+    /** Nodes of fcad2efe and older can't send a snapshot above 16 MiB, and report no limits. */
+    boolean sendsLargeSnapshots() {
+        return state.map(RaftState::limits).isPresent();
+    }
+
     /** Fails if the node did not answer. */
     String peerId() {
         return state.map(RaftState::peerId).orElseThrow();

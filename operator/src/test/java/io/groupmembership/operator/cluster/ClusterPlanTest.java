@@ -619,6 +619,23 @@ class ClusterPlanTest {
         }
 
         @Test
+        void aLeaderThatCantSendLargeSnapshotsGivesWayToTheFirstUpgradedNode() {
+            Seen seen = three(3).released(true).running("0a", "1b", "2c").outdated(0, 1, 2);
+            assertThat(seen.next()).isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+
+            waits(seen.released(false).running("0a").unready(0).next(), "NodesStarting", "demo-0");
+            assertThat(seen.running("0a").next()).isEqualTo(new MoveLeadership("demo-1", "demo-0"));
+        }
+
+        @Test
+        void suchALeaderIsReplacedBeforeTheClusterGrows() {
+            Seen seen = three(5).released(true).running("0a", "1b", "2c");
+            assertThat(seen.next()).as("without an upgrade").isEqualTo(new RaiseReplicas(5));
+
+            assertThat(seen.outdated(0, 1, 2).next()).isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+        }
+
+        @Test
         void aSingleNodeIsRestarted() {
             assertThat(Seen.wanting(1)
                             .replicas(1)

@@ -26,6 +26,7 @@ final class Seen {
     private List<String> silent = List.of();
     private List<String> settling = List.of();
     private long epoch;
+    private boolean released;
     private final TreeMap<Integer, NodeSeen> nodes = new TreeMap<>();
     private final Set<Integer> claims = new HashSet<>();
     private final Set<Integer> terminatingClaims = new HashSet<>();
@@ -68,6 +69,12 @@ final class Seen {
     /** The recovery epoch that nodes which are added afterwards have on their volumes. */
     Seen atEpoch(long epoch) {
         this.epoch = epoch;
+        return this;
+    }
+
+    /** Whether the nodes that are added afterwards run fcad2efe. */
+    Seen released(boolean value) {
+        released = value;
         return this;
     }
 
@@ -312,7 +319,8 @@ final class Seen {
                 peer(peer),
                 new RaftState.Contents(2, 14, 5),
                 null,
-                settling);
+                settling,
+                released ? null : List.of());
     }
 
     static RaftState.Peer peer(String peer) {
