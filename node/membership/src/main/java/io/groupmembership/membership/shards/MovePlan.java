@@ -13,13 +13,14 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
  *
  * <ol>
  *   <li>Shards that count for no taker go to the takers with the fewest, the newest first. If no taker has room, they
- *       stay as they are.
+ *       stay as they are. A free shard needs room now, so recalled shards that the taker still holds count too.
  *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth of the shards are
  *       recalled for this at a time.
  * </ol>
@@ -41,16 +42,25 @@ final class MovePlan {
         /** How many of its shards are not recalled yet. */
         private int movable;
 
+        /** How many it holds now, also recalled ones. */
+        private final int held;
+
         private int gives;
         private int gets;
+        private final List<Integer> gotten = new ArrayList<>();
 
         Load(ShardSummary.Taker taker) {
             this.incarnation = taker.member().incarnation();
             this.capacity = taker.capacity();
+            this.held = taker.held();
         }
 
         boolean hasRoom() {
             return shards < capacity;
+        }
+
+        boolean hasRoomNow() {
+            return hasRoom() && held + gets < capacity;
         }
 
         void get() {
@@ -75,27 +85,21 @@ final class MovePlan {
     }
 
     List<Command.Move> moves(Set<Long> spares) {
-        List<Integer> homeless = count();
-        List<Integer> moving = homeless.subList(0, place(homeless.size()));
-        if (moving.isEmpty()) {
-            balance(spares);
-            moving = given();
-        }
-        List<Command.Move> moves = new ArrayList<>();
-        int from = 0;
-        for (Load load : loads.values()) {
-            if (load.gets > 0) {
-                moves.add(new Command.Move(load.incarnation, List.copyOf(moving.subList(from, from + load.gets))));
-                from += load.gets;
-            }
-        }
-        return moves;
-    }
-
-    /** Returns the shards that count for no taker, the free ones first. */
-    private List<Integer> count() {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
+        count(free, misplaced);
+        if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) == 0) {
+            balance(spares);
+            handOut(given());
+        }
+        return loads.values().stream()
+                .filter(load -> !load.gotten.isEmpty())
+                .map(load -> new Command.Move(load.incarnation, List.copyOf(load.gotten)))
+                .toList();
+    }
+
+    /** Collects the shards that count for no taker. */
+    private void count(List<Integer> free, List<Integer> misplaced) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
             boolean isRecalled = map.heir(shard) != 0;
             Load load = loads.get(isRecalled ? map.heir(shard) : map.owner(shard));
@@ -106,23 +110,32 @@ final class MovePlan {
                 (map.owner(shard) == 0 ? free : misplaced).add(shard);
             }
         }
-        free.addAll(misplaced);
-        return free;
     }
 
     /** Returns for how many of these shards there is room. */
-    private int place(int shards) {
+    private int place(List<Integer> shards, Predicate<Load> hasRoom) {
         PriorityQueue<Load> open = new PriorityQueue<>(EMPTIEST);
-        loads.values().stream().filter(Load::hasRoom).forEach(open::add);
+        loads.values().stream().filter(hasRoom).forEach(open::add);
         int placed = 0;
-        for (; placed < shards && !open.isEmpty(); placed++) {
+        for (; placed < shards.size() && !open.isEmpty(); placed++) {
             Load heir = open.remove();
             heir.get();
-            if (heir.hasRoom()) {
+            if (hasRoom.test(heir)) {
                 open.add(heir);
             }
         }
+        handOut(shards);
         return placed;
+    }
+
+    /** Gives each taker as many of these shards as it is to get. */
+    private void handOut(List<Integer> shards) {
+        int from = 0;
+        for (Load load : loads.values()) {
+            load.gotten.addAll(shards.subList(from, from + load.gets));
+            from += load.gets;
+            load.gets = 0;
+        }
     }
 
     private void balance(Set<Long> spares) {

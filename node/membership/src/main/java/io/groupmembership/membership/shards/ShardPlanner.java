@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
  *
  * <p>A new taker is a <em>spare</em> for 15 s: it gets shards that need an owner, but none for balance. In a roll-out
  * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as in
- * a cold start, none is a spare. Not thread-safe.
+ * a cold start, none is a spare.
+ *
+ * <p>If a plan is the same as the last one, that one had no effect. It is repeated only after a second, so that it
+ * can't flood the log. Not thread-safe.
  */
 public class ShardPlanner {
     static final long SPARE_NANOS = 15_000_000_000L;
@@ -24,6 +27,7 @@ public class ShardPlanner {
     private Map<Long, Long> sinceNanos = Map.of();
 
     private OptionalLong dueNanos = OptionalLong.empty();
+    private List<Command.Move> lastMoves = List.of();
 
     /** Call this after each change, and when it {@link #isDue}. Returns nothing if the group is at rest. */
     public List<Command.Move> plan(ShardMap map, long nowNanos) {
@@ -42,6 +46,10 @@ public class ShardPlanner {
                 takers.isEmpty() || map.summary().count() != map.summary().nextCount()
                         ? List.of()
                         : new MovePlan(map, takers).moves(spares.size() == takers.size() ? Set.of() : spares);
+        if (!moves.isEmpty() && moves.equals(lastMoves) && !isDue(nowNanos)) {
+            return List.of();
+        }
+        lastMoves = moves;
         dueNanos =
                 moves.isEmpty() && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
         return moves;
