@@ -147,6 +147,17 @@ public sealed interface Command {
     record Assignment(
             GroupKey group, String memberId, long incarnation, int assignmentEpoch, String to, boolean heard) {}
 
+    /** Seats whose nodes don't hear their members. Without moves, this only raises the format level. */
+    record MoveSeats(List<SeatMove> moves) implements Command {}
+
+    /**
+     * Skipped if the member has another incarnation or is revoked, the seat has another epoch, or the node is not live
+     * or has a seat of this member.
+     *
+     * @param to the nodeId of a node that has reached the member
+     */
+    record SeatMove(GroupKey group, String memberId, long incarnation, int seat, int epoch, String to) {}
+
     /**
      * Evicts a member: at once if it has no lease, otherwise when the lease has expired.
      *

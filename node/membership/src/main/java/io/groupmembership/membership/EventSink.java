@@ -2,18 +2,27 @@ package io.groupmembership.membership;
 
 import java.util.Set;
 
-/** Receives a command's changes, in order, while it is applied. Must return at once and not call back. */
+/**
+ * Receives a command's changes, in order. Must return at once and not call back.
+ *
+ * <p>A node passes them on only after the whole entry ({@link RecordedEvents}), when the state includes later commands.
+ * So each event carries all that must be as of its own command.
+ */
 public interface EventSink {
     /** Ignores all changes. */
     EventSink NONE = new EventSink() {};
 
     default void viewChanged(ViewChange change) {}
 
-    /** A member has joined, or has a new assignment epoch. */
-    default void assigned(GroupKey group, Member member) {}
+    /**
+     * A member has joined, or has a new assignment epoch.
+     *
+     * @param policy of its group at that moment. With a later, shorter one, a new monitor would not wait long enough
+     */
+    default void assigned(GroupKey group, Member member, GroupPolicy policy) {}
 
     /** A membership will end when its lease expires, or its successor has changed. */
-    default void revoked(GroupKey group, Member member) {}
+    default void revoked(GroupKey group, Member member, GroupPolicy policy) {}
 
     /** A node's beat was committed. Called after the changes that it caused. */
     default void ticked(String nodeId, long nonce) {}

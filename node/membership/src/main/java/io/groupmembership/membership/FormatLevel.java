@@ -22,10 +22,12 @@ public enum FormatLevel {
     SEATS(6, 7),
 
     /** Groups have shards. */
-    SHARDS(7, 8);
+    SHARDS(7, 8),
+    /** A seat moves to another node if its own does not hear the member. */
+    SEAT_MOVES(8, 9);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = SHARDS;
+    public static final FormatLevel LATEST = SEAT_MOVES;
 
     private final int number;
     private final int snapshotVersion;
@@ -50,6 +52,7 @@ public enum FormatLevel {
             case Command.IfLeader _ -> CONDITIONS;
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
+            case Command.MoveSeats _ -> SEAT_MOVES;
             case Command.PutShards _, Command.MoveShards _, Command.ReportShards _, Command.IfOwner _ -> SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;

@@ -4,6 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.Evidence.Probe;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.pod.PodJoin;
@@ -52,7 +53,7 @@ public final class EvictionCauses implements StateListener {
     }
 
     @Override
-    public void revoked(GroupKey group, Member member) {
+    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
         if (PodRun.ofMember(member.spec().metadata()).isEmpty()
                 || causes.putIfAbsent(member.incarnation(), Optional.empty()) != null) {
             return;

@@ -64,24 +64,25 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void assigned(GroupKey group, Member member) {
+    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
-            watch(group, member);
+            watch(group, member, policy);
         } else if (member.assignmentEpoch() > 1) {
             detector.forget(member.incarnation());
         }
     }
 
     @Override
-    public void revoked(GroupKey group, Member member) {
+    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
-            watch(group, member);
+            watch(group, member, policy);
         }
     }
 
-    private void watch(GroupKey group, Member member) {
-        detector.monitor(replica.read(
-                state -> MonitoredMember.by(slot, group, member, state.policy(group), state.viewNumber(group))));
+    private void watch(GroupKey group, Member member, GroupPolicy policy) {
+        // the view after the whole entry: it only tells the agent that there is news
+        long view = replica.read(state -> state.viewNumber(group));
+        detector.monitor(MonitoredMember.by(slot, group, member, policy, view));
     }
 
     @Override

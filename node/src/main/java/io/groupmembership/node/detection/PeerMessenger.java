@@ -1,6 +1,7 @@
 package io.groupmembership.node.detection;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -90,13 +91,24 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     @Override
     public void reassign(List<Command.Assignment> assignments) {
-        inParts(assignments, part -> {
-            var _ = raft.submit(new Request(Optional.empty(), new Command.Assign(part)))
-                    .whenComplete((result, failure) -> {
-                        if (failure != null) {
-                            LOG.info("{} members could not get another monitor: {}", part.size(), failure.getMessage());
-                        }
-                    });
+        inParts(assignments, part -> propose(new Command.Assign(part), part.size()));
+    }
+
+    /** Only if the cluster has the level: a fault of the network must not end the way back of an upgrade. */
+    @Override
+    public void moveSeats(List<Command.SeatMove> moves) {
+        inParts(moves, part -> {
+            if (raft.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES)) {
+                propose(new Command.MoveSeats(part), part.size());
+            }
+        });
+    }
+
+    private void propose(Command command, int members) {
+        var _ = raft.submit(new Request(Optional.empty(), command)).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.info("{} members could not get another monitor: {}", members, failure.getMessage());
+            }
         });
     }
 

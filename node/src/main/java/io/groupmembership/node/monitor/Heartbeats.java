@@ -32,6 +32,7 @@ final class Heartbeats implements MonitorActions {
     private List<Command.Target> suspected = new ArrayList<>();
     private List<PeerMessage.SeatReport> seatReports = new ArrayList<>();
     private List<Command.Assignment> assignments = new ArrayList<>();
+    private List<Command.SeatMove> seatMoves = new ArrayList<>();
     private List<PeerMessage.Question> questions = new ArrayList<>();
     private boolean unread;
     private int carriedByTcp;
@@ -121,7 +122,7 @@ final class Heartbeats implements MonitorActions {
 
     /** A member without an agent accepted a connection, or answered over it. */
     void reached(ConnectedMember member, long ackSequence) {
-        if (monitor.acked(member, member.epoch(), ackSequence, clock.getAsLong()) != NodeMonitor.STRAY) {
+        if (monitor.acked(member, member.epoch(), ackSequence, 0, clock.getAsLong()) != NodeMonitor.STRAY) {
             meter.ack();
         }
     }
@@ -172,6 +173,10 @@ final class Heartbeats implements MonitorActions {
 
     @Override
     public void assign(MemberMonitor watch, String to) {
+        if (watch.isOneOfThree()) {
+            seatMoves.add(NodeMonitor.seatMove(watch, to));
+            return;
+        }
         MonitoredMember member = watch.member();
         assignments.add(new Command.Assignment(
                 member.group(), member.memberId(), member.incarnation(), watch.epoch(), to, true));
@@ -204,6 +209,11 @@ final class Heartbeats implements MonitorActions {
             List<Command.Assignment> told = assignments;
             assignments = new ArrayList<>();
             listener.reassign(told);
+        }
+        if (!seatMoves.isEmpty()) {
+            List<Command.SeatMove> told = seatMoves;
+            seatMoves = new ArrayList<>();
+            listener.moveSeats(told);
         }
         if (!questions.isEmpty()) {
             List<PeerMessage.Question> told = questions;

@@ -125,7 +125,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     public void mayPing() {
         if (path.isUnanswered() && heartbeats.monitor().isLeaseHeld(wire.nowNanos())) {
             HeartbeatKey key = keys.chosen();
-            bePing(key, nextSequence());
+            bePing(key, pingSequence(wire.nowNanos()));
             if (wire.sendByTcp(key, line)) {
                 wire.meter().pingsSent++;
             }
@@ -190,7 +190,8 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         }
         boolean byTcpBefore = isCarriedByTcp();
         long sentNanos = ack.memberSentNanos();
-        long leaseNanos = heartbeats.monitor().acked(this, ack.epoch(), ack.sequence(), wire.nowNanos());
+        long leaseNanos =
+                heartbeats.monitor().acked(this, ack.epoch(), ack.sequence(), ack.answeredSequence(), wire.nowNanos());
         if (leaseNanos == NodeMonitor.STRAY) {
             wire.meter().strayAcks++;
             return true;

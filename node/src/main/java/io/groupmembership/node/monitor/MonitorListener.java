@@ -20,6 +20,9 @@ public interface MonitorListener {
     /** These members need another monitor, or this one with a new epoch. */
     void reassign(List<Command.Assignment> assignments);
 
+    /** These seats need another node. */
+    void moveSeats(List<Command.SeatMove> moves);
+
     /** These members miss their heartbeats: can other nodes reach them? */
     void ask(List<PeerMessage.Question> questions);
 

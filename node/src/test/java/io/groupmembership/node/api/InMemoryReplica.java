@@ -5,13 +5,10 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.RecordedEvents;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.configuration.RaftAdministration;
 import io.groupmembership.node.raft.replica.FormatGate;
@@ -175,7 +172,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     /** Applies requests as the next entry. */
     private List<Result> apply(List<Request> requests) {
         List<Result> results;
-        Deferred events = new Deferred();
+        RecordedEvents events = new RecordedEvents();
         long applied;
         lock.writeLock().lock();
         try {
@@ -186,55 +183,10 @@ public class InMemoryReplica implements Replica, RaftAdministration {
             lock.writeLock().unlock();
         }
         listeners.forEach(listener -> {
-            events.calls.forEach(call -> call.accept(listener));
+            events.replayTo(listener);
             listener.applied(applied);
         });
         return results;
-    }
-
-    /** Keeps what happened while an entry was applied, for the listeners. */
-    private static final class Deferred implements EventSink {
-        private final List<java.util.function.Consumer<EventSink>> calls = new java.util.ArrayList<>();
-
-        @Override
-        public void viewChanged(ViewChange change) {
-            calls.add(sink -> sink.viewChanged(change));
-        }
-
-        @Override
-        public void assigned(GroupKey group, Member member) {
-            calls.add(sink -> sink.assigned(group, member));
-        }
-
-        @Override
-        public void revoked(GroupKey group, Member member) {
-            calls.add(sink -> sink.revoked(group, member));
-        }
-
-        @Override
-        public void ticked(String nodeId, long nonce) {
-            calls.add(sink -> sink.ticked(nodeId, nonce));
-        }
-
-        @Override
-        public void gone(GroupKey group, Member member) {
-            calls.add(sink -> sink.gone(group, member));
-        }
-
-        @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy) {
-            calls.add(sink -> sink.policyChanged(group, policy));
-        }
-
-        @Override
-        public void groupForgotten(GroupKey group) {
-            calls.add(sink -> sink.groupForgotten(group));
-        }
-
-        @Override
-        public void nodeChanged(NodeRecord node) {
-            calls.add(sink -> sink.nodeChanged(node));
-        }
     }
 
     /** Applies commands without telling the listeners, then says that the state was replaced: a snapshot came. */

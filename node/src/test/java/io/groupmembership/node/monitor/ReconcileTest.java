@@ -51,6 +51,8 @@ class ReconcileTest {
         List<MonitoredMember> members = members(1, 4);
         members.subList(0, 3).forEach(watching.detector::monitor);
         await().atMost(GENEROUS).until(() -> pinged().equals(Set.of(1L, 2L, 3L)));
+        long intervalMicros = INTERVAL.toNanos() / 1_000;
+        await().atMost(GENEROUS).until(() -> process.pings().getLast().sequence() > 2 * intervalMicros);
         // When the snapshot has 2 to 4
         watching.detector.retainOnly(members.subList(1, 4));
         watching.awaitMonitored(3);
@@ -59,7 +61,7 @@ class ReconcileTest {
         await().atMost(GENEROUS).until(() -> pinged().containsAll(Set.of(2L, 3L, 4L)));
         assertThat(pinged()).doesNotContain(1L);
         assertThat(process.pings().stream().filter(ping -> ping.incarnation() == 2))
-                .allSatisfy(ping -> assertThat(ping.sequence()).isGreaterThan(1));
+                .allSatisfy(ping -> assertThat(ping.sequence()).isGreaterThan(intervalMicros));
     }
 
     @Test
@@ -182,6 +184,9 @@ class ReconcileTest {
 
         @Override
         public void reassign(List<Command.Assignment> assignments) {}
+
+        @Override
+        public void moveSeats(List<Command.SeatMove> moves) {}
 
         @Override
         public void ask(List<PeerMessage.Question> questions) {}

@@ -507,6 +507,7 @@ class UdpHeartbeatTest {
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
         stepped.passUntil(() -> !process.confirmations().isEmpty());
+        stepped.pass(INTERVAL);
         process.answers(UdpMember::silence);
         // When
         stepped.monitor(withEpoch(member, 3));
@@ -516,7 +517,9 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
         // Then
         assertThat(process.pings()).allSatisfy(ping -> assertThat(ping.epoch()).isEqualTo(3));
-        assertThat(process.pings().getFirst().sequence()).as("it counts anew").isLessThanOrEqualTo(2);
+        assertThat(process.pings().getFirst().sequence())
+                .as("it counts anew, in microseconds")
+                .isLessThan(INTERVAL.toNanos() / 1_000);
         assertThat(watching.reportsOf(1).getFirst().assignmentEpoch()).isEqualTo(3);
         long nodeLeaseMillis = ClusterTiming.USUAL.drift().waited(ClusterTiming.USUAL.nodeLeaseMillis());
         assertThat(Duration.ofNanos(stepped.now() - takenOverNanos))
@@ -531,12 +534,13 @@ class UdpHeartbeatTest {
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
         stepped.passUntil(() -> process.confirmations().size() == 2);
+        long lastSequence = process.heard().getLast().sequence();
         // When
         stepped.monitor(Watching.withInterval(member, INTERVAL.multipliedBy(2)));
         process.forgetHeard();
         stepped.passUntil(() -> process.confirmations().size() == 3);
         // Then the same watch goes on, with the new interval and lease
-        assertThat(process.heard()).extracting(Heard::sequence).startsWith(5L, 6L, 7L, 8L);
+        assertThat(process.heard().getFirst().sequence()).isGreaterThan(lastSequence);
         assertThat(process.confirmations())
                 .extracting(Heard::millis)
                 .containsOnly(LEASE.multipliedBy(2).toMillis());

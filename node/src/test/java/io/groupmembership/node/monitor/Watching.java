@@ -229,6 +229,9 @@ final class Watching implements AutoCloseable {
         }
 
         @Override
+        public void moveSeats(List<Command.SeatMove> moves) {}
+
+        @Override
         public void ask(List<PeerMessage.Question> asked) {
             questions.addAll(asked);
         }

@@ -2,9 +2,12 @@ package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
+import java.util.List;
 
 /**
  * One seat of a member in one assignment epoch, as its monitor sees it.
@@ -17,6 +20,10 @@ import io.groupmembership.protocol.lease.SeatHeartbeats;
  *
  * <p>An ack is confirmed at once, if the monitor holds a node lease and has not promised to stop confirming.
  *
+ * <p>An answer to a ping does not count if it takes so long that the confirmations can't keep the member's lease alive.
+ * Otherwise a member behind a slow link would be fenced for good, and yet keep its lead and its shards. It does count
+ * if the monitor was late meanwhile, and so may have caused the delay.
+ *
  * <p>Invariants: pings and confirmations share one growing sequence; acks count in the order of the member's own
  * numbers. Not thread-safe.
  */
@@ -26,6 +33,8 @@ public class MemberMonitor {
 
     /** The additional leases for which a monitor waits if it may be at fault itself. */
     private static final int PATIENCE = 2;
+
+    private static final long NANOS_PER_MICRO = 1_000;
 
     /** The actions that a turn requests, as bits. */
     static final int PING = 1;
@@ -39,11 +48,19 @@ public class MemberMonitor {
     private final PeerFindings peers = new PeerFindings();
     private final PingRounds rounds;
     private GroupPolicy policy;
+    private List<Member.Seat> seats;
     private long leaseNanos;
     private long dueNanos;
 
     private long sequence;
     private long ackSequence;
+
+    /** The ping of the last ack that counted. */
+    private long answeredSequence;
+
+    /** How long the last ack took, if that was too long; otherwise 0. */
+    private long slowNanos;
+
     private boolean heard;
     private long ackNanos;
 
@@ -58,6 +75,7 @@ public class MemberMonitor {
         this.lease = lease;
         this.begunNanos = nowNanos;
         this.policy = member.policy();
+        this.seats = member.member().seats();
         this.dueNanos = hasLease(member) ? nowNanos : firstNanos;
         this.rounds = new PingRounds(policy, dueNanos, firstNanos, isOneOfThree());
         setPolicy(policy);
@@ -92,6 +110,15 @@ public class MemberMonitor {
 
     public GroupPolicy policy() {
         return policy;
+    }
+
+    /** All seats of the member as they are now; empty if it has one monitor. */
+    List<Member.Seat> seats() {
+        return seats;
+    }
+
+    void setSeats(List<Member.Seat> newSeats) {
+        seats = newSeats;
     }
 
     PeerFindings peers() {
@@ -220,7 +247,13 @@ public class MemberMonitor {
         rounds.unsent();
     }
 
-    /** The sequence of the next ping or confirmation. */
+    /** The sequence of a ping that is sent now: the age of the watch in microseconds, so an ack tells its ping's time. */
+    public long pingSequence(long nowNanos) {
+        sequence = Math.max(sequence + 1, (nowNanos - begunNanos) / NANOS_PER_MICRO);
+        return sequence;
+    }
+
+    /** The sequence of the next confirmation. */
     public long nextSequence() {
         return ++sequence;
     }
@@ -232,17 +265,39 @@ public class MemberMonitor {
 
     // ---- acks
 
-    /** Accepts an authentic ack; false if it is of another epoch, or not newer than an earlier one. */
-    boolean acked(int ackEpoch, long newAckSequence, long nowNanos) {
+    /** Accepts an authentic ack; false if it is of another epoch, not newer than an earlier one, or too slow. */
+    boolean acked(int ackEpoch, long newAckSequence, long pingSequence, long nowNanos) {
         if (ackEpoch != epoch() || newAckSequence <= ackSequence) {
             return false;
         }
+        slowNanos = slowNanos(pingSequence, nowNanos);
+        if (slowNanos > 0) {
+            return false;
+        }
+        answeredSequence = pingSequence;
         ackSequence = newAckSequence;
         heard = true;
         ackNanos = nowNanos;
         rounds.answered();
         peers.forget();
         return true;
+    }
+
+    /** The round trip of this ping, if it is too long; otherwise 0. A repeated ack counts if the first one did. */
+    private long slowNanos(long pingSequence, long nowNanos) {
+        if (pingSequence <= 0 || pingSequence > sequence || pingSequence == answeredSequence) {
+            return 0;
+        }
+        long sentNanos = begunNanos + pingSequence * NANOS_PER_MICRO;
+        // a member that waits for confirmations repeats its acks, so they are two fifths of an interval apart at most
+        long longestNanos = Drift.BOUND.held(leaseNanos) - 2 * intervalNanos() / PingRounds.PARTS;
+        long tripNanos = nowNanos - sentNanos;
+        return tripNanos > longestNanos && rounds.wasOnTimeSince(sentNanos + NANOS_PER_MICRO, nowNanos) ? tripNanos : 0;
+    }
+
+    /** How long the last ack took, if it was too slow to count; otherwise 0. */
+    long slowNanos() {
+        return slowNanos;
     }
 
     /**

@@ -34,7 +34,7 @@ public interface MonitorActions {
     void suspect(MemberMonitor watch, LeaveReason reason);
 
     /**
-     * Propose another monitor, or this one with a new epoch.
+     * Propose another node for this seat, or this one with a new epoch.
      *
      * @param to the nodeId of a node that has reached the member, or is on another machine
      */

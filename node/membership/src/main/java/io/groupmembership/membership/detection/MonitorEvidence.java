@@ -31,6 +31,9 @@ record MonitorEvidence(String nodeId, int monitored, int silent) {
         List<Probe> probes = new ArrayList<>();
         if (watch.isRevoked() && (watch.reason() != LeaveReason.CRASHED || watch.missed() == 0)) {
             probes.add(new Probe(nodeId, "lease", "waited for the revoked lease to expire"));
+        } else if (watch.slowNanos() > 0) {
+            String result = "answers take " + millis(watch.slowNanos()) + " ms, too long for the lease";
+            probes.add(new Probe(nodeId, watch.member().mode().word(), result));
         } else if (watch.missed() > 0) {
             String result = "no answer to " + PingRounds.PINGS + " pings in each of " + watch.missed() + " rounds";
             probes.add(new Probe(nodeId, watch.member().mode().word(), result));

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member on this node's machine goes to another node: see {@link SharedMachine}.
  * </ul>
  *
- * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} replaces the others.
+ * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} and
+ * {@link SpareNodes} replace the others.
  *
  * <p>Not thread-safe.
  */
@@ -67,7 +68,7 @@ public class NodeMonitor {
         }
     }
 
-    /** The result of {@link #acked} for an ack of another epoch, or one that is not newer than earlier ones. */
+    /** The result of {@link #acked} for an ack that does not count: of another epoch, overtaken or too slow. */
     public static final long STRAY = -1;
 
     private final String nodeId;
@@ -81,6 +82,7 @@ public class NodeMonitor {
     private final SilentMembers silent = new SilentMembers();
     private final OtherNodes others;
     private final SeatSilence seats;
+    private final SpareNodes spares = new SpareNodes();
     private final SharedMachine machine;
     private int onlySeats;
 
@@ -124,6 +126,7 @@ public class NodeMonitor {
     public void setNodes(List<NodeRecord> live) {
         others.set(live.stream().map(NodeRecord::nodeId).toList());
         machine.set(live);
+        spares.set(live);
     }
 
     /**
@@ -175,6 +178,7 @@ public class NodeMonitor {
         if (!watch.policy().equals(member.policy())) {
             policyChanged(watch, member.policy());
         }
+        watch.setSeats(member.member().seats());
         revoked(watch, member.member(), nowNanos);
     }
 
@@ -305,10 +309,11 @@ public class NodeMonitor {
             }
         }
         if ((wanted & MemberMonitor.PING) != 0) {
-            actions.ping(watch, watch.nextSequence());
+            actions.ping(watch, watch.pingSequence(nowNanos));
         }
         if (watch.isOneOfThree()) {
             seats.turned(watch, wanted, nowNanos).ifPresent(state -> actions.report(watch, state));
+            spares.turned(watch, wanted, actions);
         } else {
             decide(watch, wanted, nowNanos);
         }
@@ -351,11 +356,12 @@ public class NodeMonitor {
      * Handles an authentic ack.
      *
      * @param ackSequence the member's number for it
+     * @param pingSequence of the ping that it answers; 0 if it names none
      * @return L if the ack must be confirmed, 0 if it counts but must not be confirmed, {@link #STRAY} if it has no
      *     effect
      */
-    public long acked(MemberMonitor watch, int epoch, long ackSequence, long nowNanos) {
-        if (!watch.acked(epoch, ackSequence, nowNanos)) {
+    public long acked(MemberMonitor watch, int epoch, long ackSequence, long pingSequence, long nowNanos) {
+        if (!watch.acked(epoch, ackSequence, pingSequence, nowNanos)) {
             return STRAY;
         }
         silent.remove(watch);
@@ -378,6 +384,13 @@ public class NodeMonitor {
         if (watch != null && watch.epoch() == epoch && silent.contains(watch)) {
             watch.peers().add(by, reached, nowNanos);
         }
+        // a finding names no seat, and a seat's epoch may be older than the member's
+        for (int number : Member.THREE_SEATS) {
+            MemberMonitor seat = find(incarnation, number);
+            if (seat != null && seat.missed() > 0) {
+                seat.peers().add(by, reached, nowNanos);
+            }
+        }
     }
 
     // ---- evidence
@@ -387,6 +400,13 @@ public class NodeMonitor {
         MonitoredMember member = watch.member();
         return new Command.Target(
                 member.group(), member.memberId(), member.incarnation(), watch.epoch(), watch.reason(), evidence);
+    }
+
+    /** The request to give one of three seats to another node. */
+    public static Command.SeatMove seatMove(MemberMonitor watch, String to) {
+        MonitoredMember member = watch.member();
+        return new Command.SeatMove(
+                member.group(), member.memberId(), member.incarnation(), watch.seat(), watch.epoch(), to);
     }
 
     public Evidence evidence(MemberMonitor watch, long nowNanos, Map<String, Long> health) {

@@ -36,6 +36,10 @@ final class PingRounds {
     private long stepNanos;
     private boolean answered;
     private boolean late;
+
+    /** When the monitor was last late for a step. */
+    private long lateNanos;
+
     private int unsent;
     private int missed;
     private int proven;
@@ -51,6 +55,7 @@ final class PingRounds {
         setPolicy(policy);
         this.roundNanos = firstNanos;
         this.stepNanos = greetingNanos;
+        this.lateNanos = greetingNanos;
     }
 
     void setPolicy(GroupPolicy policy) {
@@ -88,6 +93,11 @@ final class PingRounds {
         return proven >= enough();
     }
 
+    /** Whether the monitor has been on time since then. */
+    boolean wasOnTimeSince(long sinceNanos, long nowNanos) {
+        return lateNanos - sinceNanos <= 0 && nowNanos - stepNanos <= latenessNanos();
+    }
+
     private long latenessNanos() {
         return isLenient ? periodNanos / 2 : partNanos();
     }
@@ -113,6 +123,7 @@ final class PingRounds {
         }
         if (unread || nowNanos - stepNanos > latenessNanos()) {
             late = true;
+            lateNanos = nowNanos;
         }
         return step(nowNanos);
     }

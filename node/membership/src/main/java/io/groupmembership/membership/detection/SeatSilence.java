@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a node reports about members with three seats. These seats promise nothing by themselves, and ask no
- * peers: the other two seats are the second opinion.
+ * Decides what a node reports about members with three seats. These seats promise nothing by themselves:
+ * the other two seats are the second opinion.
  *
  * <p>The rule. A seat is <em>silent</em> once its grant is over, and the silence is not likely to be the node's own
  * fault. That is so if the member has answered before, and has missed enough rounds while the node was on time and had

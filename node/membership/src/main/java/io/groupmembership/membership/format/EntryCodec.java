@@ -211,6 +211,17 @@ public final class EntryCodec {
                             .putBoolean(assignment.heard());
                 });
             }
+            case Command.MoveSeats(List<Command.SeatMove> moves) -> {
+                out.putByte(26).putSize(moves.size());
+                moves.forEach(move -> {
+                    write(out, move.group());
+                    out.putString(move.memberId(), TEXT_BYTES)
+                            .putLong(move.incarnation())
+                            .putSize(move.seat())
+                            .putSize(move.epoch())
+                            .putString(move.to(), TEXT_BYTES);
+                });
+            }
             case Command.Revoke(GroupKey group, String memberId, OptionalLong incarnation) -> {
                 write(out.putByte(12), group);
                 out.putString(memberId, TEXT_BYTES);
@@ -351,8 +362,23 @@ public final class EntryCodec {
                         in.getSize(Limits.SHARDS),
                         ShardCodec.readGrants(in));
             case 25 -> new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
+            case 26 -> readSeatMoves(in);
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
+    }
+
+    private static Command readSeatMoves(WireReader in) {
+        List<Command.SeatMove> moves = new ArrayList<>();
+        for (int left = in.getSize(Integer.MAX_VALUE); left > 0; left--) {
+            moves.add(new Command.SeatMove(
+                    readGroup(in),
+                    in.getString(TEXT_BYTES),
+                    in.getLong(),
+                    in.getSize(Integer.MAX_VALUE),
+                    in.getSize(Integer.MAX_VALUE),
+                    in.getString(TEXT_BYTES)));
+        }
+        return new Command.MoveSeats(moves);
     }
 
     private static Command.KvWrite readKvWrite(WireReader in, int tag) {

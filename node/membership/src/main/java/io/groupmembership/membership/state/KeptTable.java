@@ -44,10 +44,6 @@ final class KeptTable {
         return PREFIX + group.namespace() + "/" + group.name() + "/" + memberId;
     }
 
-    static boolean isKey(String key) {
-        return key.startsWith(PREFIX);
-    }
-
     /** From now on, entries follow their members. */
     void follow() {
         following = true;

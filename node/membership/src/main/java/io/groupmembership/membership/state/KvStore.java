@@ -16,7 +16,7 @@ final class KvStore {
     private final TreeMap<String, KvEntry> entries = new TreeMap<>();
     private long lastVersion;
     private long bytes;
-    private int keptMembers;
+    private int internalKeys;
 
     KvStore(long lastVersion) {
         this.lastVersion = lastVersion;
@@ -59,7 +59,7 @@ final class KvStore {
     void remove(String key) {
         KvEntry before = entries.remove(key);
         bytes -= before == null ? 0 : size(key, before.value());
-        keptMembers -= before != null && KeptTable.isKey(key) ? 1 : 0;
+        internalKeys -= before != null && isInternal(key) ? 1 : 0;
     }
 
     Result delete(Command.KvDelete delete) {
@@ -85,7 +85,7 @@ final class KvStore {
     void restore(String key, KvEntry entry) {
         KvEntry before = entries.put(key, entry);
         bytes += size(key, entry.value()) - (before == null ? 0 : size(key, before.value()));
-        keptMembers += before == null && KeptTable.isKey(key) ? 1 : 0;
+        internalKeys += before == null && isInternal(key) ? 1 : 0;
     }
 
     /** Gives all values new versions above this one, in the order of keys. Later versions are larger too. */
@@ -108,11 +108,16 @@ final class KvStore {
 
     /** The number of keys that clients have written. */
     int keysOfClients() {
-        return entries.size() - keptMembers;
+        return entries.size() - internalKeys;
     }
 
     Map<String, KvEntry> all() {
         return entries;
+    }
+
+    /** No namespace begins like this, so clients can't use such a key. */
+    private static boolean isInternal(String key) {
+        return key.startsWith("_");
     }
 
     private static long size(String key, byte[] value) {

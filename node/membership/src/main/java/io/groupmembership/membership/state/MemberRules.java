@@ -186,7 +186,9 @@ class MemberRules {
     Result revoke(Member member, Revocation why, NextView next) {
         Member revoked = member.revoked(why);
         next.group().members().replace(revoked);
-        next.applying().events().revoked(next.group().key(), revoked);
+        next.applying()
+                .events()
+                .revoked(next.group().key(), revoked, next.group().policy());
         next.group().settleShards(next.applying());
         return new Result.Revoked(member.incarnation());
     }

@@ -181,6 +181,7 @@ public final class MembershipState {
             case Command.NodeDown down -> nodes.nodeDown(down, applying);
             case Command.Tick tick -> nodes.tick(tick, applying);
             case Command.Assign assign -> nodes.assign(assign, applying);
+            case Command.MoveSeats move -> nodes.moveSeats(move, applying);
             case Command.Revoke revoke -> members.revoke(revoke, applying);
             case Command.Recover recover -> recovery.recover(recover, applying);
             case Command.Amend amend -> members.amend(amend, applying);
@@ -233,7 +234,7 @@ public final class MembershipState {
         return tables.groups().size();
     }
 
-    /** The number of keys with a value, without the entries of kept members. */
+    /** The number of keys with a value, without the entries that the nodes keep for themselves. */
     public int keyCount() {
         return tables.store().keysOfClients();
     }
@@ -308,11 +309,11 @@ public final class MembershipState {
     }
 
     /**
-     * The longest lease that a member may hold, which may be from a policy that was shortened since. Takes time
-     * proportional to the number of members.
+     * The longest lease that a member may hold, which may be from a policy that was shortened since, or from the
+     * cluster before a restore. Takes time proportional to the number of members.
      */
     public long longestHeldLeaseMillis() {
-        long longest = longestLeaseMillis();
+        long longest = Math.max(longestLeaseMillis(), RestoreWait.recordedMillis(this));
         for (GroupState group : tables.groups().all()) {
             for (Member member : group.members().inOrder()) {
                 if (member.hasLease()) {
@@ -323,24 +324,15 @@ public final class MembershipState {
         return longest;
     }
 
-    /**
-     * Whether the cluster was restored or recovered, and no member with a lease has joined
-     * since. Then members of the earlier cluster may still hold leases that this state knows nothing of. So a node
-     * admits no member with a lease until it has run for {@link #longestLeaseMillis}. Takes time proportional to the
-     * number of members.
-     */
-    public boolean mayHaveEarlierLeases() {
-        if (recoveryEpoch() == 0) {
-            return false;
-        }
+    boolean hasMemberWithLease() {
         for (GroupState group : tables.groups().all()) {
             for (Member member : group.members().inOrder()) {
                 if (member.hasLease()) {
-                    return false;
+                    return true;
                 }
             }
         }
-        return true;
+        return false;
     }
 
     /** All groups, by namespace and name. */

@@ -83,7 +83,7 @@ final class NextView {
         group.members().add(member);
         tables.kept().joined(group.key(), spec);
         joined.add(member.inHistory());
-        applying.events().assigned(group.key(), member);
+        applying.events().assigned(group.key(), member, policy);
         return member;
     }
 

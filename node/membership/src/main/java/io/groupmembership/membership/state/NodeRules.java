@@ -165,12 +165,36 @@ class NodeRules {
                         applying));
     }
 
+    Result moveSeats(Command.MoveSeats command, Applying applying) {
+        command.moves().forEach(move -> moveSeat(move, applying));
+        return new Result.Done();
+    }
+
+    /** A revoked member keeps its seats, because a new holder would only delay the removal. */
+    private void moveSeat(Command.SeatMove move, Applying applying) {
+        Optional<NodeRecord> to = tables.nodes().find(move.to()).filter(NodeRecord::live);
+        Optional<GroupState> group = tables.groups().find(move.group());
+        if (to.isEmpty() || group.isEmpty() || !Member.THREE_SEATS.contains(move.seat())) {
+            return;
+        }
+        int slot = to.get().slot();
+        group.get()
+                .members()
+                .find(move.memberId())
+                .filter(member -> member.incarnation() == move.incarnation()
+                        && member.revocation() == null
+                        && member.hasSeats()
+                        && member.seat(move.seat()).epoch() == move.epoch()
+                        && member.seatsAt(slot) == 0)
+                .ifPresent(member -> move(tables, group.get(), member, member.seatedAt(move.seat(), slot), applying));
+    }
+
     static void move(Tables tables, GroupState group, Member before, Member moved, Applying applying) {
         tables.nodes().addLoad(before.monitorSlot(), -1);
         tables.nodes().addLoad(moved.monitorSlot(), 1);
         group.members().replace(moved);
         tables.nodes().movedAt(applying.logIndex());
-        applying.events().assigned(group.key(), moved);
+        applying.events().assigned(group.key(), moved, group.policy());
     }
 
     /** Chooses the slot of a member's monitor, or {@link #AS_BEFORE}. */

@@ -51,6 +51,7 @@ public final class Restoration {
         KvStore store = new KvStore(backup.store().lastVersion());
         backup.store().all().forEach(store::restore);
         store.raiseVersions(floor);
+        RestoreWait.begin(store, recoveryEpoch, backup.longestHeldLeaseMillis());
         MembershipState state = new MembershipState(
                 clusterId,
                 recoveryEpoch,

@@ -37,7 +37,7 @@ class MemberMonitorTest {
             long nowNanos = watch.dueNanos();
             if ((watch.turn(nowNanos, false) & MemberMonitor.PING) != 0) {
                 pings.add(nowNanos / SECOND);
-                assertThat(watch.acked(1, ++acks, nowNanos)).isTrue();
+                assertThat(watch.acked(1, ++acks, 0, nowNanos)).isTrue();
             }
         }
         return pings;

@@ -154,7 +154,7 @@ final class MonitorTranscript implements MonitorActions {
 
     /** Its ack comes in now, whatever it answers to. */
     boolean acked(MemberMonitor watch) {
-        long leaseNanos = monitor.acked(watch, watch.epoch(), ++acks, nowNanos);
+        long leaseNanos = monitor.acked(watch, watch.epoch(), ++acks, 0, nowNanos);
         if (leaseNanos > 0) {
             write("confirm", watch, " for " + leaseNanos / MILLI);
         }

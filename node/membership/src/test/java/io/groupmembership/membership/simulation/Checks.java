@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -100,10 +101,11 @@ final class Checks {
     }
 
     /** Validity: only the named incarnation is condemned, and the first reason for a membership's end stays. */
-    void revoked(Node node, Member member, Command command) {
+    void revoked(Node node, Member member, Entry entry) {
         LeaveReason reason = Objects.requireNonNull(member.revocation()).reason();
-        if (command instanceof Command.Condemn(List<Command.Condemned> named)
-                && named.stream().noneMatch(one -> one.incarnation() == member.incarnation())) {
+        if (entry.batch().requests().stream()
+                .allMatch(request -> request.command() instanceof Command.Condemn(List<Command.Condemned> named)
+                        && named.stream().noneMatch(one -> one.incarnation() == member.incarnation()))) {
             throw new Violation(
                     "validity: " + node.nodeId + " condemns " + member.memberId() + " for another's silence");
         }

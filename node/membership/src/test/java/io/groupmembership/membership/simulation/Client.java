@@ -249,29 +249,29 @@ class Client extends Actor {
             return;
         }
         long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
-        acknowledge(from, ack);
+        acknowledge(from, ack, sequence);
         if (ack != MemberHeartbeat.NONE) {
             heardOf(view, 5 * repeatNanos);
         }
         simulation.checks.touched(this);
     }
 
-    private void acknowledge(Address to, long ack) {
+    private void acknowledge(Address to, long ack, long ping) {
         if (ack != MemberHeartbeat.NONE) {
             long sent = clockNow();
             simulation.toNodeByUdp(
-                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, sent));
+                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, ping, sent));
             lastAcks[to.seat()] = ack;
-            repeatLater(to, ack);
+            repeatLater(to, ack, ping);
         }
     }
 
-    private void repeatLater(Address to, long ack) {
+    private void repeatLater(Address to, long ack, long ping) {
         MemberHeartbeat seat = seatOf(to);
         if (seat.awaitsConfirmation()) {
             world.timer(this, clock.trueTimeOf(seat.repeatDueNanos()) + 1, () -> {
                 if (lastAcks[to.seat()] == ack) {
-                    acknowledge(to, seat.repeated(clockNow()));
+                    acknowledge(to, seat.repeated(clockNow()), ping);
                 }
             });
         }

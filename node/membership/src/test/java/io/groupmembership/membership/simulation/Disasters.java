@@ -1,9 +1,11 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Restoration;
 import io.groupmembership.membership.state.SimulatedState;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -11,6 +13,7 @@ import java.util.UUID;
 /** The cluster continues from a state that lacks what happened last: a forced recovery, or a restore. */
 final class Disasters extends Faults {
     private static final long EPOCH = 1;
+    private static final GroupPolicy LONG = new GroupPolicy(5_000, 6, 1_000);
     private static final long MAX_BEHIND_NANOS = 12 * World.SECOND;
 
     Disasters(Simulation simulation, SplittableRandom random) {
@@ -30,7 +33,7 @@ final class Disasters extends Faults {
             long proven = survivor.state.lastIncarnation();
             endCluster(survivor.receivedTo() + 1, Optional.of(survivor));
             survivor.restart();
-            world.after(survivor.state.longestLeaseMillis() * World.MILLI, () -> {
+            world.after(survivor.state.longestHeldLeaseMillis() * World.MILLI, () -> {
                 boolean renews = simulation.releases == Simulation.Releases.CURRENT;
                 if (!renews) {
                     simulation.leadChecks.forgetOrders();
@@ -43,13 +46,16 @@ final class Disasters extends Faults {
 
     /** The cluster is stopped some time after a backup, and a new one starts from that at once. */
     void restore() {
+        restore(between(World.MILLI, MAX_BEHIND_NANOS));
+    }
+
+    private void restore(long behindNanos) {
         Optional<MembershipState> found = simulation.mostRecent().map(node -> node.state);
         if (found.isEmpty()) {
             return;
         }
         MembershipState backup =
                 SimulatedState.restore(SimulatedState.snapshot(found.get()), simulation.cluster, simulation.parts);
-        long behindNanos = between(World.MILLI, MAX_BEHIND_NANOS);
         moveLead(behindNanos);
         world.after(behindNanos, () -> {
             world.tell(() -> "the cluster is restored from a backup");
@@ -57,6 +63,34 @@ final class Disasters extends Faults {
             simulation.cluster = new UUID(3, 4);
             simulation.restored = Optional.of(Restoration.of(backup, simulation.cluster, EPOCH, 0));
             begin();
+        });
+    }
+
+    /**
+     * Members get leases of 30 s, and the leader is cut off. The policy becomes a short one before the backup, or after
+     * the restore. Then new members come.
+     */
+    void restoreWithLongLeases() {
+        Command shorten = new Command.PutPolicy(PAYMENTS, simulation.plan.policy());
+        simulation.raft.propose(anyNode(), new Command.PutPolicy(PAYMENTS, LONG));
+        world.after(7 * World.SECOND, () -> {
+            new LeadFaults(simulation, new SplittableRandom(0)).cutOffLeader(30 * World.SECOND);
+            if (chance(0.5)) {
+                simulation.raft.propose(anyNode(), shorten);
+            }
+        });
+        world.after(8 * World.SECOND, () -> {
+            // leases that are longer than the backup knows are the administrator's task
+            if (simulation
+                    .mostRecent()
+                    .filter(node -> node.appliedTo == simulation.log.size() - 1)
+                    .isPresent()) {
+                restore(0);
+            }
+            admin(shorten);
+            for (int i = 0; i < 2; i++) {
+                simulation.addClient(between(0, Long.MAX_VALUE), PAYMENTS, "after-" + i);
+            }
         });
     }
 
@@ -86,6 +120,6 @@ final class Disasters extends Faults {
     }
 
     private void append(Command command) {
-        simulation.log.append("disaster", world.now(), command, _ -> {});
+        simulation.log.append("disaster", world.now(), List.of(new Log.Proposal(command, _ -> {})));
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Command;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -72,6 +73,11 @@ record Fault(Kind kind, long atMillis, long seed) {
             case ACKNOWLEDGE_UNASKED -> ofLeaders.acknowledgeUnasked();
             case FORCED_RECOVERY -> new Disasters(simulation, random).forceRecovery();
             case RESTORE -> new Disasters(simulation, random).restore();
+            case RESTORE_WITH_LONG_LEASES -> new Disasters(simulation, random).restoreWithLongLeases();
+            case MIXED -> simulation.raft.batches = true;
+            case LATEST_LEVEL -> ofMembers.admin(new Command.MoveSeats(List.of()));
+            case SHRINK_BESIDE_TAKEOVER -> ofMembers.shrinkBesideTakeover();
+            case SLOW_LINK -> ofMembers.slowLink();
         }
     }
 
@@ -134,8 +140,16 @@ record Fault(Kind kind, long atMillis, long seed) {
         RESIZE,
         MOVE_ANYHOW,
         PAUSE_WORKER,
-        RESTART_WORKER
+        RESTART_WORKER,
+        MIXED,
+        LATEST_LEVEL,
+        SHRINK_BESIDE_TAKEOVER,
+        SLOW_LINK,
+        RESTORE_WITH_LONG_LEASES
     }
+
+    /** What a mixed plan draws in addition. A slow log makes the entries large. */
+    static final List<Kind> OF_MIXED = List.of(Kind.SLOW_LINK, Kind.SLOW_LOG, Kind.POLICY, Kind.CUT_SEATS);
 
     /** What a plan with shards draws in addition. */
     static final List<Kind> OF_SHARDS = List.of(

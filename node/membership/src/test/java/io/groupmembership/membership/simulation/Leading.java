@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.detection.NodeLiveness;
@@ -26,6 +27,8 @@ final class Leading {
     private final Map<GroupKey, ShardPlanner> planners = new TreeMap<>();
     private final Set<GroupKey> changed = new HashSet<>();
 
+    private final RepeatedPlans repeated = new RepeatedPlans();
+
     Leading(Simulation simulation, Node node) {
         this.simulation = simulation;
         this.node = node;
@@ -40,13 +43,19 @@ final class Leading {
         changed.add(group);
     }
 
+    void applied(Entry entry) {
+        repeated.applied(entry);
+    }
+
     private void planShards() {
         planners.forEach((group, planner) -> {
             if (changed.remove(group) || planner.isDue(node.clockNow())) {
-                List<Command.Move> moves =
-                        planner.plan(node.state.shards(group).orElse(ShardMap.NONE), node.clockNow());
+                ShardMap map = node.state.shards(group).orElse(ShardMap.NONE);
+                List<Command.Move> moves = planner.plan(map, node.clockNow());
                 if (!moves.isEmpty()) {
-                    simulation.raft.proposeAsLeader(node, new Command.MoveShards(group, moves));
+                    Command.MoveShards plan = new Command.MoveShards(group, moves);
+                    repeated.planned(plan, map);
+                    simulation.raft.proposeAsLeader(node, plan);
                 }
             }
         });

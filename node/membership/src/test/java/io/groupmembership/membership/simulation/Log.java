@@ -22,11 +22,14 @@ import java.util.function.Consumer;
 final class Log {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Long> agreedNanos = new ArrayList<>();
-    private final Map<Long, Consumer<Result>> waiting = new HashMap<>();
+    private final Map<Long, List<Proposal>> waiting = new HashMap<>();
     private final Set<Integer> configured = new HashSet<>();
     private final IdentityHashMap<Command, Request.IdempotencyKey> keys = new IdentityHashMap<>();
     private long sequence;
     int leader = -1;
+
+    /** @param answer is given the result when the entry is first applied, by whichever node */
+    record Proposal(Command command, Consumer<Result> answer) {}
 
     int size() {
         return entries.size();
@@ -57,23 +60,21 @@ final class Log {
         waiting.clear();
     }
 
-    /** @param answer is given the result when the entry is first applied, by whichever node */
-    int append(String leaderId, long nowNanos, Command command, Consumer<Result> answer) {
+    void append(String leaderId, long nowNanos, List<Proposal> proposals) {
         long number = ++sequence;
-        entries.add(new Entry(
-                leaderId,
-                nowNanos / World.MILLI,
-                new Batch(1, number, number, List.of(new Request(Optional.ofNullable(keys.get(command)), command)))));
+        List<Request> requests = proposals.stream()
+                .map(one -> new Request(Optional.ofNullable(keys.get(one.command())), one.command()))
+                .toList();
+        entries.add(new Entry(leaderId, nowNanos / World.MILLI, new Batch(1, number, number, requests)));
         agreedNanos.add(nowNanos);
-        waiting.put(number, answer);
-        return entries.size() - 1;
+        waiting.put(number, proposals);
     }
 
-    /** The first application of an entry: its result is the one that is answered. */
+    /** The first application of an entry: its results are those that are answered. */
     void applied(int index, List<Result> results) {
-        Consumer<Result> answer = waiting.remove(entries.get(index).batch().sequence());
-        if (answer != null) {
-            answer.accept(results.getFirst());
+        List<Proposal> proposals = waiting.remove(entries.get(index).batch().sequence());
+        for (int i = 0; proposals != null && i < proposals.size(); i++) {
+            proposals.get(i).answer().accept(results.get(i));
         }
     }
 }

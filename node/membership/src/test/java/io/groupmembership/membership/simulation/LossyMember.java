@@ -157,7 +157,7 @@ final class LossyMember implements MonitorActions {
     private void sendAck(long ack, long sentNanos) {
         if (arrives()) {
             probing.clear();
-            long leaseNanos = monitor.acked(watch, epoch, ack, sentNanos + HOP_NANOS);
+            long leaseNanos = monitor.acked(watch, epoch, ack, 0, sentNanos + HOP_NANOS);
             if (leaseNanos > 0) {
                 confirm(watch.nextSequence(), sentNanos, leaseNanos);
             }

@@ -202,6 +202,45 @@ final class MemberFaults extends Faults {
         });
     }
 
+    /**
+     * A long lease has been granted for a while. Its holder is cut off, and gets another monitor at the same time as a
+     * short policy.
+     */
+    void shrinkBesideTakeover() {
+        admin(new Command.PutPolicy(PAYMENTS, new GroupPolicy(3_000, 5, 1_000)));
+        world.after(between(12 * World.SECOND, 16 * World.SECOND), () -> {
+            Node from = anyNode();
+            simulation.raft.commitNanos = 100 * World.MILLI;
+            for (Client client : some(one -> one.alive && one.group.equals(PAYMENTS), 0.5)) {
+                simulation.nodes().forEach(node -> cutBothFor(node, client, 14 * World.SECOND));
+                client.memberIn(from.state)
+                        .map(member -> new Command.Assignment(
+                                PAYMENTS,
+                                member.memberId(),
+                                member.incarnation(),
+                                member.assignmentEpoch(),
+                                anyNode().nodeId,
+                                true))
+                        .ifPresent(
+                                assignment -> simulation.raft.propose(from, new Command.Assign(List.of(assignment))));
+            }
+            world.after(
+                    10 * World.MILLI,
+                    () -> admin(new Command.PutPolicy(
+                            PAYMENTS, simulation.plan.policies().getFirst())));
+            world.after(World.SECOND, () -> simulation.raft.commitNanos = World.MILLI);
+        });
+    }
+
+    /** Round trips of up to two leases. */
+    void slowLink() {
+        anyMember(client -> {
+            long eachWayNanos = between(0, leaseNanos(client));
+            world.tell(() -> "datagrams of " + client.name() + " take " + eachWayNanos / World.MILLI + " ms each way");
+            world.slowLinkFor(client.place, eachWayNanos, mostly(World.SECOND, 20 * World.SECOND));
+        });
+    }
+
     /** How the network is from now on. */
     void weather() {
         world.loss = chance(0.5) ? 0 : mostly(0, 40) / 100.0;

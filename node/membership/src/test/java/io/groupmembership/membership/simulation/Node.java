@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
@@ -8,6 +9,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.RecordedEvents;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.detection.MemberMonitor;
@@ -16,6 +18,7 @@ import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.OldAgents;
+import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.Machine;
 import java.util.ArrayList;
@@ -48,7 +51,7 @@ final class Node extends Actor implements EventSink {
     private int receivedTo = -1;
 
     private OldAgents oldAgents = new OldAgents();
-    private long startedNanos;
+    private RestoreWait restoreWait = new RestoreWait(0);
     private long bootId;
     private long beats;
     private @Nullable Leading leading;
@@ -81,7 +84,7 @@ final class Node extends Actor implements EventSink {
         alive = true;
         bootId = machine(place).bootId(world.random.nextLong());
         beats = 0;
-        startedNanos = clockNow();
+        restoreWait = simulation.parts.restoreWait(clockNow());
         oldAgents = simulation.parts.oldAgents();
         leading = null;
         returns = new NodeReturns();
@@ -147,8 +150,7 @@ final class Node extends Actor implements EventSink {
     boolean accepts(Command command) {
         boolean tooEarly = command instanceof Command.Join
                 && simulation.parts.waitsForEarlierLeases()
-                && clockNow() - startedNanos < state.longestLeaseMillis() * World.MILLI
-                && state.mayHaveEarlierLeases();
+                && restoreWait.leftNanos(state, clockNow()) > 0;
         return servesClients() && !tooEarly;
     }
 
@@ -209,7 +211,20 @@ final class Node extends Actor implements EventSink {
                 return;
             }
             appliedTo = index;
-            List<Result> results = state.apply(simulation.log.entry(index), index, this);
+            Entry entry = simulation.log.entry(index);
+            RecordedEvents events = new RecordedEvents() {
+                @Override
+                public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+                    // at once, because a later command may drain the member that got a shard
+                    simulation.shardChecks.changed(state, group, incarnations);
+                    super.shardsChanged(group, incarnations);
+                }
+            };
+            List<Result> results = state.apply(entry, index, events);
+            events.replayTo(this);
+            if (leading != null) {
+                leading.applied(entry);
+            }
             simulation.log.applied(index, results);
         }
     }
@@ -283,7 +298,6 @@ final class Node extends Actor implements EventSink {
         simulation.agents().stream()
                 .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
                 .forEach(agent -> agent.shards.ifPresent(shards -> shards.listChanged(this)));
-        simulation.shardChecks.changed(state, group, incarnations);
         if (leading != null) {
             leading.shardsChanged(group);
         }
@@ -295,14 +309,15 @@ final class Node extends Actor implements EventSink {
     }
 
     @Override
-    public void assigned(GroupKey group, Member member) {
+    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
         if (member.assignmentEpoch() > 1) {
             simulation.takeoverNanos = world.now();
         }
         int slot = state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
         if (member.seatsAt(slot) > 0) {
             world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
-            heartbeats.assigned(MonitoredMember.by(slot, group, member, state.policy(group), 0));
+            heartbeats.assigned(MonitoredMember.by(
+                    slot, group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)), 0));
         } else {
             heartbeats.monitor.gone(member.incarnation());
         }
@@ -314,11 +329,8 @@ final class Node extends Actor implements EventSink {
     }
 
     @Override
-    public void revoked(GroupKey group, Member member) {
-        simulation.checks.revoked(
-                this,
-                member,
-                simulation.log.entry(appliedTo).batch().requests().getFirst().command());
+    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+        simulation.checks.revoked(this, member, simulation.log.entry(appliedTo));
         heartbeats.monitor.revoked(member, clockNow());
     }
 
@@ -348,6 +360,9 @@ final class Node extends Actor implements EventSink {
             simulation.raft.propose(
                     this, new Command.NodeUp(nodeId, nodeId, nodeId, NodeRecord.hashKey(nodeId, nodeId, "simulated")));
             return;
+        }
+        if (servesClients()) {
+            restoreWait.end(state, clockNow()).ifPresent(end -> simulation.raft.propose(this, end));
         }
         long nonce = simulation.parts.nonce(world.random, beats++);
         heartbeats.monitor.beat(nonce, clockNow());

@@ -2,6 +2,7 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.MemberMonitor;
@@ -104,9 +105,10 @@ final class NodeHeartbeats implements MonitorActions {
         simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, view));
     }
 
-    void acked(Client.Address to, long ackSequence, long ackSentNanos) {
+    void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos) {
         if (monitor.find(to.incarnation(), to.seat()) instanceof Watch watch) {
-            long leaseNanos = monitor.acked(watch, to.epoch(), ackSequence, node.clockNow());
+            long answered = simulation.parts.timesAcks() ? pingSequence : 0;
+            long leaseNanos = monitor.acked(watch, to.epoch(), ackSequence, answered, node.clockNow());
             if (leaseNanos != NodeMonitor.STRAY) {
                 watch.ackSentNanos = ackSentNanos;
             }
@@ -164,6 +166,12 @@ final class NodeHeartbeats implements MonitorActions {
     public void assign(MemberMonitor watch, String to) {
         Member member = watch.member().member();
         world.tell(() -> node.name() + " wants " + describe(member) + " given to " + to);
+        if (watch.isOneOfThree()) {
+            if (simulation.parts.movesSeats() && node.state.level().includes(FormatLevel.SEAT_MOVES)) {
+                simulation.raft.propose(node, new Command.MoveSeats(List.of(NodeMonitor.seatMove(watch, to))));
+            }
+            return;
+        }
         simulation.raft.propose(
                 node,
                 new Command.Assign(List.of(new Command.Assignment(

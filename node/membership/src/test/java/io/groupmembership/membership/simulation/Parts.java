@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -9,6 +10,7 @@ import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.OldAgents;
+import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
@@ -131,6 +133,23 @@ class Parts implements SimulatedState.Mutation {
     }
 
     boolean waitsForEarlierLeases() {
+        return true;
+    }
+
+    RestoreWait restoreWait(long nowNanos) {
+        return new RestoreWait(nowNanos);
+    }
+
+    /** With which policy a node takes a member over. */
+    GroupPolicy policyOfAssignment(GroupPolicy ofEvent, GroupPolicy afterEntry) {
+        return ofEvent;
+    }
+
+    boolean timesAcks() {
+        return true;
+    }
+
+    boolean movesSeats() {
         return true;
     }
 

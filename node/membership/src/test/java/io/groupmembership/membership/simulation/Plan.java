@@ -141,6 +141,41 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults);
     }
 
+    /**
+     * Like {@link #ofLead}, {@link #ofSeats} or {@link #ofShards}, with several commands in an entry, slow links, long
+     * leases that become short, and five nodes half of the time.
+     */
+    static Plan ofMixed(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 2 * ANOTHER_STREAM);
+        Plan usual = switch (random.nextInt(3)) {
+            case 0 -> ofLead(seed);
+            case 1 -> ofSeats(seed);
+            default -> ofShards(seed);
+        };
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.removeIf(fault -> List.of(Fault.Kind.OLD_NODES, Fault.Kind.RESTORE, Fault.Kind.FORCED_RECOVERY)
+                .contains(fault.kind()));
+        faults.add(new Fault(Fault.Kind.MIXED, 0, 0));
+        faults.add(new Fault(Fault.Kind.LATEST_LEVEL, 2_000, random.nextLong()));
+        List<Fault.Kind> large = List.of(
+                Fault.Kind.SHRINK_BESIDE_TAKEOVER,
+                Fault.Kind.RESTORE_WITH_LONG_LEASES,
+                Fault.Kind.FORCED_RECOVERY,
+                Fault.Kind.SLOW_LINK);
+        faults.add(
+                new Fault(large.get(random.nextInt(large.size())), random.nextLong(7_000, 20_000), random.nextLong()));
+        for (int i = random.nextInt(1, 8); i > 0; i--) {
+            Fault.Kind kind = Fault.OF_MIXED.get(random.nextInt(Fault.OF_MIXED.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        int nodes = random.nextBoolean() ? 5 : usual.nodes;
+        return new Plan(seed, nodes, usual.clocksDrift, usual.policy, Ending.ALL_IS_WELL, List.copyOf(faults));
+    }
+
+    boolean isMixed() {
+        return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.MIXED);
+    }
+
     /** Whether most agents count seats, and name their machines. */
     boolean hasCurrentAgents() {
         return !faults.isEmpty() && faults.getFirst().kind() == Fault.Kind.CURRENT_AGENTS;

@@ -2,8 +2,10 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Result;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Who leads, and what comes into the log. Whoever leads has a majority of the configuration when it appends. */
 final class Raft {
@@ -29,6 +31,14 @@ final class Raft {
 
     /** How long it takes about to agree on an entry. */
     long commitNanos = World.MILLI;
+
+    /** Whether commands that reach the leader during a commit share its entry. */
+    boolean batches;
+
+    /** The entry that further commands can still get into. */
+    private @Nullable Open open;
+
+    private record Open(int leader, int group, List<Log.Proposal> proposals, List<Runnable> otherwise) {}
 
     Raft(Simulation simulation) {
         this.simulation = simulation;
@@ -157,24 +167,40 @@ final class Raft {
     }
 
     private void commit(int leader, Command command, Consumer<Result> answer, Runnable otherwise) {
-        int proposedTo = group;
-        world.after(world.between(commitNanos / 2, commitNanos * 2), () -> {
-            if (proposedTo != group || log.leader != leader || !hasMajority(leader)) {
-                otherwise.run();
-                return;
+        Open entry = open;
+        if (!batches || entry == null || entry.leader() != leader || entry.group() != group) {
+            Open next = new Open(leader, group, new ArrayList<>(), new ArrayList<>());
+            world.after(world.between(commitNanos / 2, commitNanos * 2), () -> append(next));
+            entry = next;
+            open = next;
+        }
+        entry.proposals().add(new Log.Proposal(command, answer));
+        entry.otherwise().add(otherwise);
+    }
+
+    private void append(Open entry) {
+        open = entry.equals(open) ? null : open;
+        int leader = entry.leader();
+        if (entry.group() != group || log.leader != leader || !hasMajority(leader)) {
+            entry.otherwise().forEach(Runnable::run);
+            return;
+        }
+        Node appender = simulation.nodes().get(leader);
+        log.append(appender.nodeId, world.now(), entry.proposals());
+        if (world.chance(world.duplicates)) {
+            // whoever proposed it asked twice, because the first answer was late
+            log.append(
+                    appender.nodeId,
+                    world.now(),
+                    entry.proposals().stream()
+                            .map(first -> new Log.Proposal(first.command(), _ -> {}))
+                            .toList());
+        }
+        appender.fetch();
+        for (Node node : simulation.nodes()) {
+            if (node.place != leader) {
+                world.after(world.between(node.lagNanos / 4, node.lagNanos), () -> node.take(true, node::fetch));
             }
-            Node appender = simulation.nodes().get(leader);
-            log.append(appender.nodeId, world.now(), command, answer);
-            if (world.chance(world.duplicates)) {
-                // whoever proposed it asked twice, because the first answer was late
-                log.append(appender.nodeId, world.now(), command, result -> {});
-            }
-            appender.fetch();
-            for (Node node : simulation.nodes()) {
-                if (node.place != leader) {
-                    world.after(world.between(node.lagNanos / 4, node.lagNanos), () -> node.take(true, node::fetch));
-                }
-            }
-        });
+        }
     }
 }

@@ -20,7 +20,7 @@ public final class Simulate {
     private long minutes;
     private long story = -1;
     private List<LongFunction<Plan>> kinds =
-            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards);
+            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed);
 
     private Simulate() {}
 
@@ -53,9 +53,10 @@ public final class Simulate {
                         case "commands" -> List.of(Plan::ofCommands);
                         case "seats" -> List.of(Plan::ofSeats);
                         case "shards" -> List.of(Plan::ofShards);
+                        case "mixed" -> List.of(Plan::ofMixed);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats or shards");
+                                    "--only must be membership, lead, commands, seats, shards or mixed");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

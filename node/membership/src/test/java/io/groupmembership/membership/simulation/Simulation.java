@@ -147,7 +147,7 @@ final class Simulation {
         plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.happen(this)));
         world.runUntil(FAULTS_NANOS);
         heal();
-        world.runUntil(FAULTS_NANOS + QUIET_NANOS + successionNanos());
+        world.runUntil(FAULTS_NANOS + QUIET_NANOS + successionNanos() + (plan.isMixed() ? LinkTrials.NANOS : 0));
         checks.complete();
     }
 
@@ -207,7 +207,9 @@ final class Simulation {
                     // a trial would leave too little time for the balance
                     return;
                 }
-                if (plan.hasCurrentAgents()) {
+                if (plan.isMixed()) {
+                    world.after(CALM_NANOS, () -> new LinkTrials(this, world.random.split()).runOne());
+                } else if (plan.hasCurrentAgents()) {
                     world.after(CALM_NANOS, () -> new SeatTrials(this, world.random.split()).runOne());
                 } else if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {
                     world.after(CALM_NANOS, () -> new LeadFaults(this, world.random.split()).timeHandover());

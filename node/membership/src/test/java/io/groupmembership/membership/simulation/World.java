@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -28,6 +29,10 @@ final class World {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final int places;
     private final BitSet cut = new BitSet();
+
+    /** By place: how long its datagrams queue, each way. */
+    private final long[] queueNanos;
+
     private int healings;
     private long nowNanos;
     private long order;
@@ -51,6 +56,7 @@ final class World {
         this.story = story;
         this.random = new SplittableRandom(seed);
         this.places = places;
+        this.queueNanos = new long[places];
     }
 
     void tell(Supplier<String> what) {
@@ -128,9 +134,21 @@ final class World {
         });
     }
 
+    /** The queue of a link fills within three seconds, so datagrams get later and later without a gap. */
+    void slowLinkFor(int place, long eachWayNanos, long nanos) {
+        int before = healings;
+        int steps = 30;
+        for (int step = 1; step <= steps; step++) {
+            long queued = eachWayNanos * step / steps;
+            after(3 * SECOND * step / steps, () -> queueNanos[place] = healings == before ? queued : 0);
+        }
+        after(3 * SECOND + nanos, () -> queueNanos[place] = 0);
+    }
+
     void healAll() {
         healings++;
         cut.clear();
+        Arrays.fill(queueNanos, 0);
         loss = 0;
         duplicates = 0;
         latePercent = 0;
@@ -156,9 +174,10 @@ final class World {
             return;
         }
         int life = toThePlace ? ANY_LIFE : receiver.life();
-        events.add(new Event(nowNanos + delay(), order++, receiver, life, true, arrival));
+        long sentNanos = nowNanos + queueNanos[from] + queueNanos[to];
+        events.add(new Event(sentNanos + delay(), order++, receiver, life, true, arrival));
         if (duplicates > 0 && chance(duplicates)) {
-            events.add(new Event(nowNanos + delay(), order++, receiver, life, true, arrival));
+            events.add(new Event(sentNanos + delay(), order++, receiver, life, true, arrival));
         }
     }
 

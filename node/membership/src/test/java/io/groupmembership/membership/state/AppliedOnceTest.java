@@ -6,6 +6,7 @@ import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
@@ -32,12 +33,12 @@ class AppliedOnceTest {
         }
 
         @Override
-        public void assigned(GroupKey group, Member member) {
+        public void assigned(GroupKey group, Member member, GroupPolicy policy) {
             throw new AssertionError("a repeated entry assigned " + member);
         }
 
         @Override
-        public void revoked(GroupKey group, Member member) {
+        public void revoked(GroupKey group, Member member, GroupPolicy policy) {
             throw new AssertionError("a repeated entry revoked " + member);
         }
 

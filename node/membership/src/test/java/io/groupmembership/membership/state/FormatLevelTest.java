@@ -82,9 +82,9 @@ class FormatLevelTest {
 
     @Test
     void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
-        FormatSupport later = formatsIn(POSITION + "01" + "09" + "07" + "abcdef");
+        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "abcdef");
 
-        assertThat(later).isEqualTo(new FormatSupport(9, OptionalInt.of(7)));
+        assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98)));
         assertThat(later.allows(FormatLevel.LATEST)).isTrue();
     }
 

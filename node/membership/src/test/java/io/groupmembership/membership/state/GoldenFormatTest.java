@@ -2,6 +2,8 @@ package io.groupmembership.membership.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.membership.Batch;
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
@@ -9,6 +11,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
@@ -17,6 +20,7 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -178,6 +182,17 @@ class GoldenFormatTest {
         assertThat(hex(TestCluster.snapshot(Formats.stateWithShards()))).isEqualTo(snapshot);
         assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot)))))
                 .isEqualTo(snapshot);
+    }
+
+    @Test
+    void aMoveOfASeatHasItsBytes() {
+        Command move = new Command.MoveSeats(List.of(new Command.SeatMove(new GroupKey("n", "g"), "a", 5, 2, 3, "x")));
+        Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), move))));
+
+        assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry)))
+                .endsWith("1a" + "01" + "016e" + "0167" + "0161" + "0000000000000005" + "02" + "03" + "0178");
+        assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
+        assertThat(FormatLevel.of(move).snapshotVersion()).isEqualTo(9);
     }
 
     @Test

@@ -171,18 +171,6 @@ class RecoveryTest {
     }
 
     @Test
-    void earlierLeasesMayExistUntilAMemberWithALeaseHasJoined() {
-        assertThat(cluster.state().mayHaveEarlierLeases()).isFalse();
-        cluster.apply(new Command.Recover(1, 0, true));
-        cluster.in(PAYMENTS, plain("a", "h:1"));
-        assertThat(cluster.state().mayHaveEarlierLeases()).isTrue();
-
-        cluster.in(PAYMENTS, agent("b", 1));
-
-        assertThat(cluster.state().mayHaveEarlierLeases()).isFalse();
-    }
-
-    @Test
     void aMemberMayHoldALongerLeaseThanItsPolicyGrantsNow() {
         cluster.apply(new Command.PutPolicy(PAYMENTS, new GroupPolicy(20_000, 3, 10)));
         cluster.in(PAYMENTS, agent("a", 1));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
@@ -47,7 +48,7 @@ class ScheduleTest {
             Facts before = Facts.of(state);
             List<Result> ignored = state.apply(schedule.entries().get(i), Schedule.index(i), new EventSink() {
                 @Override
-                public void assigned(GroupKey group, Member member) {
+                public void assigned(GroupKey group, Member member, GroupPolicy policy) {
                     if (member.revocation() != null) {
                         reached.add(Reached.REVOKED_WITH_ANOTHER_MONITOR);
                     }

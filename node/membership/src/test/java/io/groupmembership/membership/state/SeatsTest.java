@@ -140,4 +140,43 @@ class SeatsTest {
 
         assertThat(cluster.ids(PAYMENTS)).doesNotContain("old");
     }
+
+    @Test
+    void aSeatMovesOnlyInItsEpochToALiveNodeWithoutOneAndNotAfterARevocation() {
+        joinWithSeats();
+        IntStream.rangeClosed(4, 6).forEach(node -> cluster.apply(TestCluster.nodeUp(node)));
+        cluster.apply(cluster.nodeDown(6));
+        Member before = member();
+
+        moveSeat(2, 2, "node-4");
+        moveSeat(2, 1, "node-6");
+        moveSeat(0, 1, "node-4");
+        moveSeat(2, 1, cluster.state().nodeIdOf(before.seat(1).slot()));
+        assertThat(member()).isEqualTo(before);
+
+        moveSeat(2, 1, "node-4");
+        cluster.restart();
+        assertThat(member().seats()).containsExactly(before.seat(1), new Seat(3, 2), before.seat(3));
+
+        condemn(before.incarnation());
+        moveSeat(3, 1, "node-5");
+        assertThat(member().seat(3)).isEqualTo(before.seat(3));
+    }
+
+    @Test
+    void aCommandWithoutMovesOnlyRaisesTheLevel() {
+        joinWithSeats();
+        Member before = member();
+
+        assertThat(cluster.apply(new Command.MoveSeats(List.of()))).isEqualTo(new Result.Done());
+        cluster.restart();
+
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.SEAT_MOVES);
+        assertThat(member()).isEqualTo(before);
+    }
+
+    private void moveSeat(int seat, int epoch, String to) {
+        cluster.apply(new Command.MoveSeats(
+                List.of(new Command.SeatMove(PAYMENTS, "a", member().incarnation(), seat, epoch, to))));
+    }
 }

@@ -303,12 +303,12 @@ public final class TestCluster implements EventSink {
     }
 
     @Override
-    public void assigned(GroupKey group, Member member) {
+    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
         assigned.add(member);
     }
 
     @Override
-    public void revoked(GroupKey group, Member member) {
+    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
         revoked.add(member);
     }
 

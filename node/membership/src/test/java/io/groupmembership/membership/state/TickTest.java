@@ -12,6 +12,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
@@ -104,7 +105,7 @@ class TickTest {
         List<Result> ignored = cluster.state()
                 .apply(new Entry("node-1", 1, new Batch(7, 1, 1, List.of(tick))), 1_000, new EventSink() {
                     @Override
-                    public void assigned(GroupKey group, Member member) {
+                    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
                         heard.add("assigned");
                     }
 

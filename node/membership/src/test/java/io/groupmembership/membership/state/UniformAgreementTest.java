@@ -114,7 +114,7 @@ class UniformAgreementTest {
         Set<Long> gone = new HashSet<>();
         MembershipState state = schedule.play(new EventSink() {
             @Override
-            public void assigned(GroupKey group, Member member) {
+            public void assigned(GroupKey group, Member member, GroupPolicy policy) {
                 Member before = heard.put(member.incarnation(), member);
                 assertThat(member.assignmentEpoch()).isEqualTo(before == null ? 1 : before.assignmentEpoch() + 1);
                 assertThat(gone).doesNotContain(member.incarnation());
@@ -122,7 +122,7 @@ class UniformAgreementTest {
             }
 
             @Override
-            public void revoked(GroupKey group, Member member) {
+            public void revoked(GroupKey group, Member member, GroupPolicy policy) {
                 Member before = heard.put(member.incarnation(), member);
                 assertThat(before).isNotNull().isNotEqualTo(member);
                 assertThat(member.revocation()).isNotNull();

@@ -6,6 +6,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
@@ -98,7 +99,7 @@ class ValidityTest {
         }
 
         @Override
-        public void assigned(GroupKey group, Member member) {
+        public void assigned(GroupKey group, Member member, GroupPolicy policy) {
             MemberSpec before = removed.get(group + "/" + member.memberId());
             if (before != null) {
                 lastRemoved.putIfAbsent(member.incarnation(), before);
@@ -106,7 +107,7 @@ class ValidityTest {
         }
 
         @Override
-        public void revoked(GroupKey group, Member member) {
+        public void revoked(GroupKey group, Member member, GroupPolicy policy) {
             Objects.requireNonNull(member.revocation())
                     .successor()
                     .ifPresentOrElse(
@@ -134,7 +135,7 @@ class ValidityTest {
         List<Long> given = new ArrayList<>();
         MembershipState state = schedule.play(new EventSink() {
             @Override
-            public void assigned(GroupKey group, Member member) {
+            public void assigned(GroupKey group, Member member, GroupPolicy policy) {
                 if (member.assignmentEpoch() == 1) {
                     given.add(member.incarnation());
                 }

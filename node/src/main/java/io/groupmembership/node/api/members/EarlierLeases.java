@@ -1,43 +1,68 @@
 package io.groupmembership.node.api.members;
 
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.clock.BootClock;
 import io.quarkus.runtime.Startup;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Keeps members with a lease out of a restored cluster until the leases of the old cluster have expired. Otherwise one
- * of them could lead while a member of the old cluster still believes that it does. The old cluster was stopped before
- * this node started, so the time counts from that start.
- */
+/** Carries out {@link RestoreWait}: refuses members with a lease during the wait, and records its end. */
 @Startup
 @Singleton
 class EarlierLeases {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlierLeases.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    private final Replica replica;
     private final Reads reads;
     private final LongSupplier clockNanos;
-    private final long startedNanos;
+    private final Thread recorder = Thread.ofVirtual().name("gm-restore-wait").unstarted(this::run);
+
+    /** Guarded by itself. Take the state's lock first. */
+    private final RestoreWait rule;
 
     /** Once true, it stays true: a later restore or recovery starts new processes. */
     private volatile boolean expired;
 
     @Inject
-    EarlierLeases(Reads reads) {
-        this(reads, BootClock.system()::nanos);
+    EarlierLeases(Replica replica, Reads reads) {
+        this(replica, reads, BootClock.system()::nanos);
     }
 
-    EarlierLeases(Reads reads, LongSupplier clockNanos) {
+    EarlierLeases(Replica replica, Reads reads, LongSupplier clockNanos) {
+        this.replica = replica;
         this.reads = reads;
         this.clockNanos = clockNanos;
-        this.startedNanos = clockNanos.getAsLong();
+        this.rule = new RestoreWait(clockNanos.getAsLong());
+    }
+
+    @PostConstruct
+    void start() {
+        recorder.start();
+    }
+
+    @PreDestroy
+    void stop() {
+        recorder.interrupt();
     }
 
     /** Completes if all may join, and fails with a problem otherwise. */
@@ -59,7 +84,39 @@ class EarlierLeases {
     }
 
     private Duration timeLeft(MembershipState state) {
-        Duration left = Duration.ofMillis(state.longestLeaseMillis()).minusNanos(clockNanos.getAsLong() - startedNanos);
-        return left.isPositive() && state.mayHaveEarlierLeases() ? left : Duration.ZERO;
+        synchronized (rule) {
+            return Duration.ofNanos(rule.leftNanos(state, clockNanos.getAsLong()));
+        }
+    }
+
+    private void run() {
+        try {
+            do {
+                Thread.sleep(PERIOD);
+            } while (!recordEnd());
+        } catch (InterruptedException e) {
+            // this node is stopping
+        }
+    }
+
+    /** Records the end of the wait if that is due. Returns whether the state has it. */
+    boolean recordEnd() throws InterruptedException {
+        if (!replica.servesClients()) {
+            return false;
+        }
+        Optional<Command> end = replica.read(state -> {
+            synchronized (rule) {
+                return rule.end(state, clockNanos.getAsLong());
+            }
+        });
+        try {
+            if (end.isPresent()) {
+                Result _ =
+                        replica.submit(new Request(Optional.empty(), end.get())).get();
+            }
+        } catch (ExecutionException e) {
+            LOG.debug("the end of the wait for earlier leases is not recorded yet", e);
+        }
+        return replica.read(RestoreWait::hasEnded);
     }
 }

@@ -15,6 +15,7 @@ final class CommandSize {
                         .sum();
             case Command.Remove remove -> 400 * remove.targets().size();
             case Command.Condemn condemn -> 400 * condemn.members().size();
+            case Command.MoveSeats move -> 64 + 480 * move.moves().size();
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();
             case Command.IfLeader leader -> 160 + estimate(leader.write());

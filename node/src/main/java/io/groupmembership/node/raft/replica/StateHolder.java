@@ -1,24 +1,17 @@
 package io.groupmembership.node.raft.replica;
 
 import io.groupmembership.membership.Entry;
-import io.groupmembership.membership.EventSink;
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.Member;
-import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.RecordedEvents;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +67,7 @@ public final class StateHolder {
     }
 
     public List<Result> apply(Entry entry, long logIndex) {
-        Recorder events = new Recorder();
+        RecordedEvents events = new RecordedEvents();
         List<Result> results;
         lock.writeLock().lock();
         try {
@@ -82,7 +75,7 @@ public final class StateHolder {
         } finally {
             lock.writeLock().unlock();
         }
-        events.replayTo(listeners);
+        listeners.forEach(events::replayTo);
         for (StateListener listener : listeners) {
             listener.applied(logIndex);
         }
@@ -146,66 +139,5 @@ public final class StateHolder {
             }
         }
         return waiter.done;
-    }
-
-    /** Keeps an entry's events until readers can see the changes. */
-    private static final class Recorder implements EventSink {
-        private final List<Consumer<StateListener>> events = new ArrayList<>();
-
-        void replayTo(List<StateListener> listeners) {
-            for (StateListener listener : listeners) {
-                events.forEach(event -> event.accept(listener));
-            }
-        }
-
-        @Override
-        public void viewChanged(ViewChange change) {
-            events.add(listener -> listener.viewChanged(change));
-        }
-
-        @Override
-        public void assigned(GroupKey group, Member member) {
-            events.add(listener -> listener.assigned(group, member));
-        }
-
-        @Override
-        public void revoked(GroupKey group, Member member) {
-            events.add(listener -> listener.revoked(group, member));
-        }
-
-        @Override
-        public void ticked(String nodeId, long nonce) {
-            events.add(listener -> listener.ticked(nodeId, nonce));
-        }
-
-        @Override
-        public void gone(GroupKey group, Member member) {
-            events.add(listener -> listener.gone(group, member));
-        }
-
-        @Override
-        public void groupForgotten(GroupKey group) {
-            events.add(listener -> listener.groupForgotten(group));
-        }
-
-        @Override
-        public void shardsChanged(GroupKey group, Set<Long> incarnations) {
-            events.add(listener -> listener.shardsChanged(group, incarnations));
-        }
-
-        @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy) {
-            events.add(listener -> listener.policyChanged(group, policy));
-        }
-
-        @Override
-        public void nodeChanged(NodeRecord node) {
-            events.add(listener -> listener.nodeChanged(node));
-        }
-
-        @Override
-        public void recovered() {
-            events.add(StateListener::recovered);
-        }
     }
 }

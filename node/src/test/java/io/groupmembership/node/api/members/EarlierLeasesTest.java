@@ -31,7 +31,7 @@ class EarlierLeasesTest {
 
     private final InMemoryReplica replica = new InMemoryReplica();
     private final AtomicLong clockNanos = new AtomicLong();
-    private final EarlierLeases earlier = new EarlierLeases(new Reads(replica), clockNanos::get);
+    private final EarlierLeases earlier = new EarlierLeases(replica, new Reads(replica), clockNanos::get);
 
     @AfterEach
     void stop() {
@@ -74,5 +74,17 @@ class EarlierLeasesTest {
         replica.submitTogether(List.of(NEW_EPOCH, new Command.Join(GROUP, WITH_LEASE)));
 
         assertThat(earlier.admit(WITH_LEASE)).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void theEndIsRecordedSoThatARestartedNodeDoesNotWaitAgain() throws InterruptedException {
+        replica.submitTogether(List.of(NEW_EPOCH));
+        assertThat(earlier.recordEnd()).isFalse();
+
+        clockNanos.set(Duration.ofSeconds(15).toNanos());
+        assertThat(earlier.recordEnd()).isTrue();
+
+        EarlierLeases restarted = new EarlierLeases(replica, new Reads(replica), clockNanos::get);
+        assertThat(restarted.admit(WITH_LEASE)).succeedsWithin(LIMIT);
     }
 }

@@ -1,0 +1,107 @@
+package io.groupmembership.membership.state;
+
+import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
+import static io.groupmembership.membership.state.TestCluster.agent;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.Result;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class RestoreWaitTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final Command TWO_MINUTES = new Command.PutPolicy(PAYMENTS, new GroupPolicy(20_000, 6, 10));
+    private static final Command SHORT = new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT);
+    private static final Command LONGEST = new Command.PutPolicy(PAYMENTS, new GroupPolicy(60_000, 10, 10));
+
+    private final TestCluster old = TestCluster.withNodes(3);
+
+    private static TestCluster restore(TestCluster from) {
+        MembershipState backup = from.state();
+        long epoch = backup.recoveryEpoch() + 1;
+        return new TestCluster(Restoration.of(backup, epoch % 2 == 0 ? TestCluster.ID : new UUID(7, 7), epoch, 0));
+    }
+
+    /** On a node that has just started. */
+    private static long secondsLeft(TestCluster cluster) {
+        return new RestoreWait(0).leftNanos(cluster.state(), 0) / SECOND;
+    }
+
+    private static void finishWait(TestCluster cluster) {
+        assertThat(cluster.apply(new RestoreWait(0)
+                        .end(cluster.state(), secondsLeft(cluster) * SECOND)
+                        .orElseThrow()))
+                .isInstanceOf(Result.Written.class);
+    }
+
+    @Test
+    void laterPoliciesMakeItNeitherShorterNorLonger() {
+        old.apply(TWO_MINUTES);
+        TestCluster restored = restore(old);
+
+        restored.apply(SHORT);
+        assertThat(secondsLeft(restored)).isEqualTo(120);
+        restored.apply(LONGEST);
+        assertThat(secondsLeft(restored)).isEqualTo(120);
+        restored.apply(new Command.DeleteGroup(PAYMENTS));
+        assertThat(secondsLeft(restored)).isEqualTo(120);
+    }
+
+    @Test
+    void itCoversALeaseThatAMemberOfTheBackupHasFromAnEarlierPolicy() {
+        old.apply(TWO_MINUTES);
+        old.in(PAYMENTS, agent("a", 1));
+        old.apply(SHORT);
+
+        assertThat(secondsLeft(restore(old))).isEqualTo(120);
+    }
+
+    @Test
+    void itsEndIsRecordedOnceItIsOverAndNeedsNoFormatLevel() {
+        TestCluster restored = restore(old);
+        assertThat(new RestoreWait(0).end(restored.state(), 15 * SECOND - 1)).isEmpty();
+
+        finishWait(restored);
+        restored.apply(LONGEST);
+
+        assertThat(secondsLeft(restored)).isZero();
+        assertThat(new RestoreWait(0).end(restored.state(), 0)).isEmpty();
+        assertThat(restored.state().level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(restored.state().keyCount()).isZero();
+    }
+
+    @Test
+    void aBackupDuringTheWaitPassesItOnAndALaterOneDoesNot() {
+        old.apply(TWO_MINUTES);
+        TestCluster restored = restore(old);
+        restored.apply(SHORT);
+
+        TestCluster again = restore(restored);
+        again.restart();
+        assertThat(secondsLeft(again)).isEqualTo(120);
+
+        finishWait(again);
+        assertThat(secondsLeft(restore(again))).isEqualTo(15);
+    }
+
+    @Test
+    void aClusterThatAnOlderReleaseRestoredWaitsOnceMoreUnlessAMemberHasALease() {
+        old.apply(TWO_MINUTES);
+        TestCluster restored = restore(old);
+        restored.apply(new Command.KvDelete("_restore/wait", new KvCondition.Present()));
+        RestoreWait running = new RestoreWait(0);
+        assertThat(running.leftNanos(restored.state(), 0)).isEqualTo(120 * SECOND);
+        restored.apply(SHORT);
+        assertThat(running.leftNanos(restored.state(), 0)).isEqualTo(120 * SECOND);
+
+        restored.in(PAYMENTS, agent("a", 1));
+        assertThat(secondsLeft(restored)).isZero();
+        finishWait(restored);
+        restored.apply(restored.leaving(PAYMENTS, "a"));
+        assertThat(secondsLeft(restored)).isZero();
+    }
+}
