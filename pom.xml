@@ -81,8 +81,8 @@
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
 
-    <!-- only for tests on processes: gm test names each test that needed one, and takes none from those that watch a promise -->
-    <test.second-tries>1</test.second-tries>
+    <!-- only for tests on processes: gm test sets it, and accepts a second try only from a class with @SecondTry -->
+    <test.second-tries>0</test.second-tries>
     <!-- ./gm builds without it: another JDK may warn of more than the one that was developed with -->
     <compiler.failOnWarning>true</compiler.failOnWarning>
     <!-- more than half of the time that the compiler takes: ./gm builds without them -->
@@ -91,6 +91,9 @@
     <!-- tests that start processes: only in tests/ and deploy/ -->
     <argLine></argLine>
     <skipITs>false</skipITs>
+    <!-- gm test sets these from the machine -->
+    <test.cores>2</test.cores>
+    <test.twice-the-cores>4</test.twice-the-cores>
     <!-- how many processes run a module's tests: more if they wait more than they compute -->
     <test.forks>1</test.forks>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm.speed}</test.jvm.arguments>

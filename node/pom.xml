@@ -5,7 +5,7 @@
   <artifactId>groupmembership-node</artifactId>
   <name>node</name>
   <properties>
-    <test.forks>6</test.forks>
+    <test.forks>${test.twice-the-cores}</test.forks>
     <!-- the tests of raft mostly wait, and those of api compute: if raft came last, the processors would be idle -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>

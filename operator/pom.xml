@@ -5,7 +5,7 @@
   <artifactId>groupmembership-operator</artifactId>
   <name>operator</name>
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>${test.cores}</test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-crds</artifactId></dependency>

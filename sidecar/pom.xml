@@ -5,7 +5,7 @@
   <artifactId>groupmembership-sidecar</artifactId>
   <name>sidecar</name>
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>${test.cores}</test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId></dependency>

@@ -5,7 +5,7 @@
   <artifactId>groupmembership-membership</artifactId>
   <name>node/membership</name>
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>${test.cores}</test.forks>
     <!-- the simulator runs long enough for the second compiler -->
     <test.jvm.speed>-XX:+UseSerialGC</test.jvm.speed>
   </properties>

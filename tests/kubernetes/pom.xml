@@ -6,7 +6,7 @@
   <name>tests/kubernetes</name>
   <properties>
     <!-- classes that run side by side, each process on a Kubernetes of its own; on two cores, three at a time take longer -->
-    <it.forks>2</it.forks>
+    <it.forks>${test.cores}</it.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-e2e-client</artifactId><scope>test</scope></dependency>

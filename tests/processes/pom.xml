@@ -6,7 +6,7 @@
   <name>tests/processes</name>
   <properties>
     <!-- classes that run side by side: they wait for half of their time -->
-    <it.forks>2</it.forks>
+    <it.forks>${test.cores}</it.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-e2e-client</artifactId><scope>test</scope></dependency>
@@ -65,6 +65,10 @@
           <systemPropertyVariables>
             <gm.home>${project.basedir}/../..</gm.home>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- as in the node's image, whose memory limit the rigs check -->
+            <MALLOC_ARENA_MAX>2</MALLOC_ARENA_MAX>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>
