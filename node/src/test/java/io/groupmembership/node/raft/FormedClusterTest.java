@@ -98,6 +98,43 @@ class FormedClusterTest {
     }
 
     @Test
+    void aNodeThatMissedAChangeOfTheNodesElectsTheNewOne() throws Exception {
+        RaftNode founder = start(volume("demo-0", true, 1));
+        for (String nodeId : List.of("demo-1", "demo-2")) {
+            admit(leader(), start(volume(nodeId, false, 1)));
+        }
+        stop("demo-2");
+        RaftNode added = start(volume("demo-3", false, 1));
+        admit(leader(), added);
+        remove("demo-1");
+        stop("demo-1");
+        join(founder, "before");
+        stop("demo-0");
+        Awaitility.await().until(() -> added.status().leaderNodeId().isEmpty());
+
+        RaftNode behind = start(load("demo-2"));
+
+        Awaitility.await()
+                .atMost(TestCluster.PATIENCE)
+                .until(() -> behind.status().ready());
+        assertThat(join(behind, "after").view()).isEqualTo(2);
+    }
+
+    /** Moves the leadership to demo-0 first, so that the node that is removed does not lead. */
+    private void remove(String nodeId) {
+        Awaitility.await().atMost(TestCluster.PATIENCE).ignoreExceptions().until(() -> {
+            new RaftAdministrator(leader()).transferLeadership("demo-0").join();
+            List<RaftState.Peer> others = leader().status().state().peers().stream()
+                    .filter(peer -> !peer.peerId().startsWith(nodeId + "."))
+                    .toList();
+            new RaftAdministrator(leader())
+                    .changeConfiguration(Optional.empty(), others)
+                    .join();
+            return true;
+        });
+    }
+
+    @Test
     void aNewNodeGetsTheLogAlthoughItsAppenderFailsOnce() throws Exception {
         RaftNode founder = start(volume("demo-0", true, 1));
         Awaitility.await().until(() -> founder.status().ready());

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
  * Ratis's gRPC, with this package's workarounds. It flushes data to the disk before others rely on it ({@link
  * ForcedReplies}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead connections ({@link
  * Unanswered}, {@link FollowerSilence}), and keeps followers from getting lost ({@link JoiningNode}, {@link
- * FailedAppender}).
+ * UnknownCandidate}, {@link FailedAppender}).
  *
  * <p>Public, with a public constructor, because Ratis creates it by name.
  */
@@ -40,6 +40,7 @@ public final class PatchedGrpcTransport implements RpcType {
                     ? PositionService.answer(
                             server.intercept(replies)
                                     .intercept(new JoiningNode(replies::server))
+                                    .intercept(new UnknownCandidate(replies::server))
                                     .intercept(new LateSnapshot(replies::server))
                                     .intercept(new AbandonedSnapshots(replies::server)),
                             replies::server)

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
@@ -14,8 +15,10 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All private parts of Ratis that the workarounds use. They are needed only in rare faults, so they are resolved at
@@ -24,6 +27,18 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 final class RatisInternals {
     private static final Method STATE = method("RaftServerImpl", "getState");
     private static final Method SET_CONFIGURATION = method("ServerState", "setRaftConf", RaftConfiguration.class);
+    private static final Method LAST_ENTRY = method("ServerState", "getLastEntry");
+    private static final Method VOTED_FOR = method("ServerState", "getVotedFor");
+    private static final Method GRANT_VOTE = method("ServerState", "grantVote", RaftPeerId.class);
+    private static final Method SAVE_VOTE = method("ServerState", "persistMetadata");
+    private static final Method FOLLOW = method(
+            "RaftServerImpl",
+            "changeToFollower",
+            long.class,
+            boolean.class,
+            boolean.class,
+            Object.class,
+            AtomicBoolean.class);
     private static final Method START_AS = method("RaftServerImpl", "startAsPeer", RaftPeerRole.class);
     private static final Method ROLE = method("RaftServerImpl", "getRole");
     private static final Method PAUSE_ELECTIONS = method("RoleInfo", "setLeaderElectionPause", boolean.class);
@@ -44,6 +59,22 @@ final class RatisInternals {
 
     static void setConfiguration(RaftServer.Division division, RaftConfiguration configuration) {
         call(SET_CONFIGURATION, call(STATE, division), configuration);
+    }
+
+    /** The last entry of the log, or else of the snapshot; null if there is neither. */
+    static @Nullable TermIndex lastEntry(RaftServer.Division division) {
+        return (TermIndex) call(LAST_ENTRY, call(STATE, division));
+    }
+
+    static @Nullable RaftPeerId votedFor(RaftServer.Division division) {
+        return (RaftPeerId) call(VOTED_FOR, call(STATE, division));
+    }
+
+    /** Becomes a follower in the term with a new election timer, and writes the vote. Hold the division's lock. */
+    static void vote(RaftServer.Division division, long term, RaftPeerId candidate) {
+        call(FOLLOW, division, term, true, false, "candidate:" + candidate, new AtomicBoolean());
+        call(GRANT_VOTE, call(STATE, division), candidate);
+        call(SAVE_VOTE, call(STATE, division));
     }
 
     /** Lets a node that is starting vote, and starts its election timer. */
