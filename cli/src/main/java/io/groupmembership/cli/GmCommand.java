@@ -22,6 +22,7 @@ import io.groupmembership.cli.local.StatusCommand;
 import io.groupmembership.cli.local.UpCommand;
 import io.groupmembership.cli.nodes.NodesChanges;
 import io.groupmembership.cli.ui.UiCommand;
+import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -110,7 +111,10 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("watch", () -> new WatchCommand(invocation));
         commands.put("dns", () -> new DnsCommand(invocation));
         commands.put("ui", () -> new UiCommand(invocation));
-        commands.put("nodes", () -> NodesChanges.below(new NodesCommand(invocation), invocation));
+        commands.put(
+                "nodes",
+                () -> NodesChanges.below(new NodesCommand(invocation), invocation)
+                        .addSubcommand(new CompleteUpgradeCommand(invocation)));
         commands.put("explain", () -> new ExplainCommand(invocation));
         commands.put("history", () -> new HistoryCommand(invocation));
         commands.put("policy", () -> new PolicyCommand(invocation));

@@ -28,6 +28,7 @@ final class HelpExamples {
             Map.entry("nodes remove", "node-2 --admin 10.0.0.1:7740"),
             Map.entry("nodes transfer", "node-2 --admin 10.0.0.1:7740"),
             Map.entry("nodes replace", "node-2 --at 10.0.0.2:7740 --admin 10.0.0.1:7740"),
+            Map.entry("nodes complete-upgrade", "--kubernetes demo"),
             Map.entry("explain", "payments worker-1"),
             Map.entry("history", "payments"),
             Map.entry("shards", "crawlers --count 256"),

@@ -2,8 +2,10 @@ package io.groupmembership.cli.kubernetes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.kubernetes.Kubectl.Forwarded;
+import io.groupmembership.cli.kubernetes.KubernetesOptions.ObjectName;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -18,8 +20,28 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** The admin port of a node on Kubernetes, called with the operator's certificate. */
-record AdminPort(URI server, Connector connector, Process forward) implements AutoCloseable {
+public record AdminPort(URI server, Connector connector, Process forward) implements AutoCloseable {
     private record Secret(Map<String, String> data) {}
+
+    /**
+     * The port of a node that answered the operator last time.
+     *
+     * @param named the value of --kubernetes
+     */
+    public static AdminPort ofAnyNode(Invocation invocation, String named, Optional<String> context)
+            throws IOException {
+        ObjectName name = ObjectName.parse("--kubernetes", named);
+        Kubectl kubectl = new Kubectl(invocation.environment(), context);
+        ClusterObject cluster = new ClusterWatch(kubectl, name, _ -> {}).look();
+        ClusterObject.Node node = cluster.status().nodes().stream()
+                .filter(one -> "leader".equals(one.role()) || "follower".equals(one.role()))
+                .findFirst()
+                .orElseThrow(() -> new CliFailure(
+                        ExitCode.UNAVAILABLE,
+                        "no node of " + cluster.name() + " answers: "
+                                + cluster.ready().message()));
+        return open(kubectl, cluster, node.nodeId());
+    }
 
     static AdminPort open(Kubectl kubectl, ClusterObject cluster, String nodeId) throws IOException {
         String namespace = cluster.metadata().namespace();

@@ -1,5 +1,8 @@
 package io.groupmembership.membership;
 
+import java.util.List;
+import java.util.OptionalLong;
+
 /**
  * The formats that a cluster writes into its log and its snapshots. Each level includes those before it, and a node can
  * take part only if it knows the cluster's level.
@@ -28,6 +31,9 @@ public enum FormatLevel {
 
     /** The highest level that this release knows. */
     public static final FormatLevel LATEST = SEAT_MOVES;
+
+    /** No client can name this group, so it never exists. */
+    private static final GroupKey NO_GROUP = new GroupKey("_", "_");
 
     private final int number;
     private final int snapshotVersion;
@@ -72,6 +78,34 @@ public enum FormatLevel {
 
     private static boolean has(Command.Amend amend, Class<? extends Command.Amendment> kind) {
         return amend.amendments().stream().anyMatch(kind::isInstance);
+    }
+
+    /** A command whose only effect is that the cluster reaches this level. Every node that knows the level reads it. */
+    public Command raisingCommand() {
+        return switch (this) {
+            case LEASES -> new Command.Remove(List.of());
+            case AMENDMENTS -> amendNobody(new Command.Amendment.Drained(false));
+            case TOKENS -> amendNobody(new Command.Amendment.GivesUp(1));
+            case KEEPING -> new Command.DeleteGroup(NO_GROUP);
+            case CONDITIONS -> new Command.IfLeader(NO_GROUP, 1, new Command.KvDelete("_/_", new KvCondition.Always()));
+            case SEATS -> new Command.Condemn(List.of());
+            case SHARDS -> new Command.MoveShards(NO_GROUP, List.of());
+            case SEAT_MOVES -> new Command.MoveSeats(List.of());
+        };
+    }
+
+    private static Command amendNobody(Command.Amendment amendment) {
+        return new Command.Amend(NO_GROUP, "_", OptionalLong.empty(), List.of(amendment));
+    }
+
+    /** The level with a number that this release knows. */
+    public static FormatLevel ofNumber(int number) {
+        for (FormatLevel level : values()) {
+            if (level.number == number) {
+                return level;
+            }
+        }
+        throw new IllegalArgumentException("unknown format level " + number);
     }
 
     /** The level of the state in a snapshot whose version this release can read. */

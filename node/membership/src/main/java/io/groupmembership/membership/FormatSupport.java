@@ -8,8 +8,13 @@ import java.util.OptionalInt;
  *
  * @param known the highest level that the node's release knows
  * @param heldAt the level above which the cluster must not rise, if the node has that setting
+ * @param addsPeer whether the hold is only for a peer that this node is adding
  */
-public record FormatSupport(int known, OptionalInt heldAt) {
+public record FormatSupport(int known, OptionalInt heldAt, boolean addsPeer) {
+    public FormatSupport(int known, OptionalInt heldAt) {
+        this(known, heldAt, false);
+    }
+
     public static FormatSupport ofThisRelease(OptionalInt heldAt) {
         return new FormatSupport(FormatLevel.LATEST.number(), heldAt);
     }
@@ -25,6 +30,10 @@ public record FormatSupport(int known, OptionalInt heldAt) {
 
     /** Whether this node lets the cluster rise to the level. */
     public boolean allows(FormatLevel level) {
-        return knows(level) && level.number() <= heldAt.orElse(known);
+        return level.number() <= highestAllowed();
+    }
+
+    public int highestAllowed() {
+        return Math.min(known, heldAt.orElse(known));
     }
 }

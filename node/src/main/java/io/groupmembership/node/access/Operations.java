@@ -75,7 +75,8 @@ public final class Operations {
             Operation.of("POST", "/v1/raft/form", "create", "formations"),
             Operation.of("POST", "/v1/raft/recover", "create", "recoveries"),
             Operation.of("PUT", "/v1/raft/configuration", "update", "configurations"),
-            Operation.of("POST", "/v1/raft/leader", "update", "leaders")));
+            Operation.of("POST", "/v1/raft/leader", "update", "leaders"),
+            Operation.of("POST", "/v1/raft/upgrade", "create", "upgrades")));
 
     /** The operation that a request matched. */
     public record Match(Operation operation, Map<String, String> parameters) {}

@@ -1,9 +1,12 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.Request;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.groups.PolicyValidation;
+import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.ProblemResponses;
@@ -21,6 +24,7 @@ import io.groupmembership.node.raft.configuration.RaftAdministration;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.Names;
+import io.groupmembership.protocol.api.CompletedUpgrade;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.LeaderRequest;
@@ -52,6 +56,7 @@ class AdminRoutes {
     private final AccessGuard guard;
     private final BackupRoute backup;
     private final ClusterTiming timing;
+    private final Writes writes;
 
     AdminRoutes(
             Replica replica,
@@ -59,7 +64,9 @@ class AdminRoutes {
             NodeIdentity identity,
             AccessGuard guard,
             BackupRoute backup,
-            ClusterTiming timing) {
+            ClusterTiming timing,
+            Writes writes) {
+        this.writes = writes;
         this.backup = backup;
         this.timing = timing;
         this.guard = guard;
@@ -92,6 +99,7 @@ class AdminRoutes {
         serve(router, "/v1/raft/recover", Map.of(HttpMethod.POST, this::recover));
         serve(router, "/v1/raft/configuration", Map.of(HttpMethod.PUT, this::changeConfiguration));
         serve(router, "/v1/raft/leader", Map.of(HttpMethod.POST, this::transferLeadership));
+        serve(router, "/v1/raft/upgrade", Map.of(HttpMethod.POST, _ -> completeUpgrade()));
         router.route()
                 .handler(http ->
                         ProblemResponses.send(http, Problems.notFound("not-found", "this path does not exist")));
@@ -157,6 +165,17 @@ class AdminRoutes {
             throw Problems.invalidField("nodeId", phrase);
         });
         return administration.transferLeadership(nodeId);
+    }
+
+    private CompletableFuture<?> completeUpgrade() {
+        return replica.barrier().thenCompose(_ -> {
+            FormatLevel before = replica.read(MembershipState::level);
+            CompletedUpgrade done = new CompletedUpgrade(before.number(), FormatLevel.LATEST.number());
+            return before == FormatLevel.LATEST
+                    ? CompletableFuture.completedFuture(done)
+                    : writes.propose(new Request(Optional.empty(), FormatLevel.LATEST.raisingCommand()))
+                            .thenApply(_ -> done);
+        });
     }
 
     private static void serve(

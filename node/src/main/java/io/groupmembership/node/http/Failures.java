@@ -29,7 +29,7 @@ public final class Failures {
             case UnavailableException e -> Problems.unavailable(message(e));
             case OverloadedException e -> Problems.overloaded(message(e));
             case FullException e -> Problems.full("cluster-full", message(e));
-            case FormatLevelException e when e.isSilent() -> Problems.unavailable(message(e));
+            case FormatLevelException e when e.isUndecided() -> Problems.unavailable(message(e));
             // also for a hold: released callers know this code, and try again later
             case FormatLevelException e -> Problems.conflict("older-node", message(e));
             case RefusedException e -> Problems.conflict("refused", message(e));

@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -79,7 +80,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final UUID clusterId;
     private final String nodeId;
     private final StateHolder holder;
-    private final FormatSupport formats;
+    private final Supplier<FormatSupport> formats;
     private final Events events;
     private final LongSupplier clockMillis;
     private final Snapshots storage = new Snapshots();
@@ -118,7 +119,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             UUID clusterId,
             String nodeId,
             StateHolder holder,
-            FormatSupport formats,
+            Supplier<FormatSupport> formats,
             Events events,
             LongSupplier clockMillis) {
         this.clusterId = clusterId;
@@ -145,7 +146,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     static FormatSupport formatSupportOf(RaftServer.Division division) {
-        return ((MembershipStateMachine) division.getStateMachine()).formats;
+        return ((MembershipStateMachine) division.getStateMachine()).formats.get();
     }
 
     static StateSize capacityOf(RaftServer.Division division) {

@@ -23,7 +23,7 @@ record OtherReleases(RaftServer.Division division, PeerQuestions questions) {
         return answers;
     }
 
-    private CompletableFuture<Optional<FormatSupport>> ask(RaftPeer peer, Duration limit) {
+    CompletableFuture<Optional<FormatSupport>> ask(RaftPeer peer, Duration limit) {
         if (peer.getId().equals(division.getId())) {
             return CompletableFuture.completedFuture(Optional.of(MembershipStateMachine.formatSupportOf(division)));
         }

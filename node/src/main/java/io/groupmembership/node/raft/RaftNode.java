@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -117,6 +118,9 @@ public final class RaftNode implements Replica {
     private volatile boolean caughtUp;
     private volatile List<String> settlingNodes = List.of();
 
+    /** What this node tells the others: {@link #formats}, or less while it adds a peer. */
+    private volatile FormatSupport reportedFormats;
+
     /**
      * Whether the state has reached this node's recovery epoch. Before that, it would assign incarnations of the
      * previous epoch.
@@ -151,6 +155,7 @@ public final class RaftNode implements Replica {
         this.identity = identity;
         this.settings = settings;
         this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
+        this.reportedFormats = formats;
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
         this.budget = new Budget(
                 identity.self().nodeId(), Capacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
@@ -207,7 +212,7 @@ public final class RaftNode implements Replica {
                         identity.clusterId(),
                         identity.self().nodeId(),
                         holder,
-                        formats,
+                        () -> reportedFormats,
                         new Events(),
                         System::currentTimeMillis))
                 .build();
@@ -269,7 +274,10 @@ public final class RaftNode implements Replica {
 
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
     private void catchUp(GroupCommit commit) {
-        var _ = commit.barrier().thenCompose(_ -> reachEpoch(commit)).whenComplete((_, failure) -> {
+        CompletableFuture<Void> reached = commit.barrier()
+                .thenCompose(_ -> reachEpoch(commit))
+                .thenComposeAsync(_ -> new Founding(identity, this, scheduler).begin(formats), scheduler);
+        var _ = reached.whenComplete((_, failure) -> {
             if (failure == null && epochReached) {
                 budget.caughtUp();
                 caughtUp = true;
@@ -441,6 +449,40 @@ public final class RaftNode implements Replica {
     public Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit) {
         Running now = running;
         return now == null ? Map.of() : new OtherReleases(now.division, now.questions).askAll(limit);
+    }
+
+    /** Like {@link #formatSupport(Duration)}, for a peer that is not in the configuration yet. */
+    public CompletableFuture<Optional<FormatSupport>> formatSupport(RaftState.Peer peer, Duration limit) {
+        Running now = running;
+        return now == null
+                ? notStarted()
+                : new OtherReleases(now.division, now.questions).ask(PeerNames.peer(peer), limit);
+    }
+
+    /**
+     * Keeps the format level from rising above that of a new peer, until {@link #releaseLevel}. The other nodes don't
+     * know that peer yet, but they ask this one.
+     *
+     * @return completes once the state has every rise that this node has allowed before
+     */
+    public CompletableFuture<Void> holdLevelAt(int level) {
+        Running now = running;
+        if (now == null
+                || formats.highestAllowed()
+                        <= Math.max(level, read(MembershipState::level).number())) {
+            return barrier();
+        }
+        reportedFormats = new FormatSupport(formats.known(), OptionalInt.of(level), true);
+        // a node that has its answer waits for the other answers, for a barrier, and for its commit
+        Duration underWay =
+                FormatGate.ANSWER_LIMIT.plus(settings.requestTimeout().multipliedBy(2));
+        return CompletableFuture.runAsync(
+                        () -> {}, CompletableFuture.delayedExecutor(underWay.toMillis(), TimeUnit.MILLISECONDS))
+                .thenCompose(_ -> now.commit.barrier());
+    }
+
+    public void releaseLevel() {
+        reportedFormats = formats;
     }
 
     /**

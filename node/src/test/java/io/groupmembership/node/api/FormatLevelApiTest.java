@@ -15,6 +15,7 @@ import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,33 @@ class FormatLevelApiTest {
 
     @Inject
     InMemoryReplica replica;
+
+    @BeforeEach
+    void beginAnew() {
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty())));
+        replica.beginAnew();
+    }
+
+    @Test
+    void anUpgradeIsCompletedOnlyIfAllNodesAllowTheLatestLevel() {
+        int latest = FormatLevel.LATEST.number();
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.AMENDMENTS)));
+        completeUpgrade().statusCode(409).body("detail", containsString("node-1 runs an older release"));
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.of(5))));
+        completeUpgrade().statusCode(409).body("detail", containsString("node-1 holds the cluster at level 5"));
+        replica.setFormats(Optional.empty());
+        completeUpgrade().statusCode(503).body("detail", containsString("node-1 does not answer"));
+
+        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty())));
+        completeUpgrade().statusCode(200).body("previousFormatLevel", equalTo(1), "formatLevel", equalTo(latest));
+
+        nodes().body("formatLevel", equalTo(latest));
+        completeUpgrade().statusCode(200).body("previousFormatLevel", equalTo(latest));
+    }
+
+    private static ValidatableResponse completeUpgrade() {
+        return given().port(InMemoryNode.adminPort()).post("/v1/raft/upgrade").then();
+    }
 
     @Test
     void theLevelRisesOnlyWithARealChangeThatAllNodesAllow() {
@@ -82,6 +110,8 @@ class FormatLevelApiTest {
         putPolicy(100, 4).statusCode(409).body("type", endsWith(":older-node"));
         putPolicy(1_000, 5).statusCode(200).body("seats", nullValue()).body("warning", containsString("level 6"));
 
+        replica.setFormats(Optional.empty());
+        putPolicy(1_000, 5).statusCode(503).body("detail", containsString("node-1 does not answer"));
         replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty())));
         putPolicy(1_000, 7).statusCode(200).body("seats", nullValue()).body("warning", nullValue());
         nodes().body("formatLevel", equalTo(5));

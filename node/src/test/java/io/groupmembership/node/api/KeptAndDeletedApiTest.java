@@ -145,13 +145,28 @@ class KeptAndDeletedApiTest {
     }
 
     @Test
-    void aJoinWithKeepWorksWhileANodeDoesNotAnswer() {
+    void aSilentNodeCausesNoWeakerFormAndDoesNotStopALeave() {
         replica.setFormats(Optional.empty());
+        join(true, "1").statusCode(503).body("detail", containsString("node-1 does not answer"));
+        assertThat(keptMetadata()).isEmpty();
 
+        join(false, "1").statusCode(201);
+        // the older form would replace the member
+        join(false, "2").statusCode(503);
+        leave().statusCode(200);
+
+        hold(OptionalInt.of(3));
         join(true, "1").statusCode(201);
-
-        assertThat(keptMetadata()).hasSize(1);
-        assertThat(level()).isEqualTo(1);
+        drain().statusCode(200);
+        replica.setFormats(Optional.empty());
+        // the older form would lose this change in a crash
+        given().contentType("application/json")
+                .body(Map.of("drained", false))
+                .post(PATH + "/members/a")
+                .then()
+                .statusCode(503);
+        leave().statusCode(200);
+        assertThat(level()).isEqualTo(2);
     }
 
     @Test

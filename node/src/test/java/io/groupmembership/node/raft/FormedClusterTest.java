@@ -33,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -73,12 +74,16 @@ class FormedClusterTest {
         assertThat(second.status().state().peers()).isEmpty();
         admit(founder, second);
         assertThat(founder.servesClients()).isFalse();
+        assertThat(founder.<FormatLevel>read(MembershipState::level))
+                .as("before the last founder was asked")
+                .isEqualTo(FormatLevel.LEASES);
 
         RaftNode third = start(volume("demo-2", false));
         admit(founder, third);
         for (RaftNode node : running) {
             Awaitility.await().until(node::servesClients);
             assertThat(node.status().state().peers()).hasSize(3);
+            Awaitility.await().until(() -> node.read(MembershipState::level) == FormatLevel.LATEST);
         }
 
         Awaitility.await().until(() -> leader().status().state().silentPeers().isEmpty());
@@ -100,35 +105,33 @@ class FormedClusterTest {
     @Test
     void aNodeThatMissedAChangeOfTheNodesElectsTheNewOne() throws Exception {
         RaftNode founder = start(volume("demo-0", true, 1));
-        for (String nodeId : List.of("demo-1", "demo-2")) {
-            admit(leader(), start(volume(nodeId, false, 1)));
-        }
-        stop("demo-2");
+        RaftNode removed = start(volume("demo-1", false, 1));
+        RaftNode missing = start(volume("demo-2", false, 1));
         RaftNode added = start(volume("demo-3", false, 1));
-        admit(leader(), added);
-        remove("demo-1");
+        changeTo(founder, removed);
+        changeTo(founder, removed, missing);
+        stop("demo-2");
+        changeTo(founder, removed, missing, added);
+        changeTo(founder, missing, added);
         stop("demo-1");
-        join(founder, "before");
         stop("demo-0");
         Awaitility.await().until(() -> added.status().leaderNodeId().isEmpty());
 
         RaftNode behind = start(load("demo-2"));
 
-        Awaitility.await()
+        Awaitility.await("a leader")
                 .atMost(TestCluster.PATIENCE)
                 .until(() -> behind.status().ready());
-        assertThat(join(behind, "after").view()).isEqualTo(2);
+        assertThat(behind.configuredNodes()).containsExactlyInAnyOrder("demo-0", "demo-2", "demo-3");
     }
 
-    /** Moves the leadership to demo-0 first, so that the node that is removed does not lead. */
-    private void remove(String nodeId) {
+    /** Makes demo-0 the leader, and lets it change the nodes. An election may interrupt either step. */
+    private void changeTo(RaftNode... nodes) {
+        List<RaftState.Peer> peers = Stream.of(nodes).map(RaftNode::self).toList();
         Awaitility.await().atMost(TestCluster.PATIENCE).ignoreExceptions().until(() -> {
             new RaftAdministrator(leader()).transferLeadership("demo-0").join();
-            List<RaftState.Peer> others = leader().status().state().peers().stream()
-                    .filter(peer -> !peer.peerId().startsWith(nodeId + "."))
-                    .toList();
             new RaftAdministrator(leader())
-                    .changeConfiguration(Optional.empty(), others)
+                    .changeConfiguration(Optional.empty(), peers)
                     .join();
             return true;
         });
@@ -288,7 +291,7 @@ class FormedClusterTest {
     @ParameterizedTest
     @CsvSource({"3, TOKENS, 1", "2, LEASES, 0"})
     void noTokenSurvivesARecoveryAndAHoldIsRespected(int heldAt, FormatLevel level, int membersLeft) throws Exception {
-        RaftNode survivor = start(volume("demo-0", true, 1));
+        RaftNode survivor = start(volume("demo-0", true, 1), OptionalInt.of(1));
         admit(leader(), start(volume("demo-1", false, 1)));
         join(survivor, "without-lease");
         join(

@@ -1,6 +1,9 @@
 package io.groupmembership.node.raft;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.Request;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -104,6 +107,24 @@ public final class TestCluster implements AutoCloseable {
     public TestCluster startAll() {
         nodeIds().forEach(this::start);
         return this;
+    }
+
+    /** Leaves the volumes of a cluster that is at the first format level, like one that an older release has founded. */
+    public TestCluster foundAtFirstLevel() {
+        nodeIds().forEach(nodeId -> start(nodeId, OptionalInt.of(1)));
+        register();
+        stopAll();
+        return this;
+    }
+
+    /** Registers a node, as each process does once it is ready. The cluster is then no longer new. */
+    void register() {
+        Command up =
+                new Command.NodeUp("node-1", "http://h:1", "h:1", NodeRecord.hashKey("node-1", "http://h:1", "test"));
+        Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            node(leader()).submit(new Request(Optional.empty(), up)).join();
+            return true;
+        });
     }
 
     public RaftNode node(String nodeId) {

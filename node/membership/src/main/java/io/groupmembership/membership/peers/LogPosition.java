@@ -41,7 +41,7 @@ public record LogPosition(
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
         // nodes that know only level 2 read this, and nothing after it
         out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
-        out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD));
+        out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).putBoolean(formats.addsPeer());
         capacity.ifPresent(room -> out.putLong(room.memoryBytes()).putLong(room.diskBytes()));
         return out.toByteArray();
     }
@@ -77,6 +77,7 @@ public record LogPosition(
         }
         int known = in.getSize(Integer.MAX_VALUE);
         int heldAt = in.getSize(Integer.MAX_VALUE);
-        return new FormatSupport(known, heldAt == NOT_HELD ? OptionalInt.empty() : OptionalInt.of(heldAt));
+        boolean addsPeer = !in.atEnd() && in.getBoolean();
+        return new FormatSupport(known, heldAt == NOT_HELD ? OptionalInt.empty() : OptionalInt.of(heldAt), addsPeer);
     }
 }

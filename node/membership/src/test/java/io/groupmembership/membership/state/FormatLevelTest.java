@@ -17,6 +17,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which commands raise the format level, and what nodes tell each other about it. */
 class FormatLevelTest {
@@ -61,6 +63,23 @@ class FormatLevelTest {
         assertLevelAfterRestart(FormatLevel.TOKENS);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void theRaisingCommandOfALevelHasNoOtherEffect(FormatLevel level) {
+        cluster.in(PAYMENTS, agent("a", 1));
+        List<Object> before = contents();
+
+        cluster.apply(level.raisingCommand());
+
+        assertLevelAfterRestart(level);
+        assertThat(contents()).isEqualTo(before);
+    }
+
+    private List<Object> contents() {
+        MembershipState state = cluster.state();
+        return List.of(state.groups(), state.nodes(), state.keyCount(), state.lastIncarnation(), state.viewFloor());
+    }
+
     private void assertLevelAfterRestart(FormatLevel level) {
         assertThat(cluster.state().level()).isEqualTo(level);
         assertThat(TestCluster.restore(cluster.snapshot()).level()).isEqualTo(level);
@@ -78,11 +97,12 @@ class FormatLevelTest {
         assertThat(formatsIn(POSITION)).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
         assertThat(formatsIn(POSITION + "00")).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
         assertThat(formatsIn(POSITION + "01")).isEqualTo(FormatSupport.upTo(FormatLevel.AMENDMENTS));
+        assertThat(formatsIn(POSITION + "01" + "07" + "02")).isEqualTo(new FormatSupport(7, OptionalInt.of(2)));
     }
 
     @Test
     void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
-        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "abcdef");
+        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(16) + "abcdef");
 
         assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98)));
         assertThat(later.allows(FormatLevel.LATEST)).isTrue();
@@ -90,9 +110,9 @@ class FormatLevelTest {
 
     @Test
     void aNodeThatReadsOnlyTheBooleanRespectsAHold() {
-        assertThat(position(OptionalInt.empty())).isEqualTo(POSITION + "01" + "03" + "00");
-        assertThat(position(OptionalInt.of(2))).isEqualTo(POSITION + "01" + "03" + "02");
-        assertThat(position(OptionalInt.of(1))).isEqualTo(POSITION + "00" + "03" + "01");
+        assertThat(position(OptionalInt.empty())).isEqualTo(POSITION + "01" + "03" + "00" + "00");
+        assertThat(position(OptionalInt.of(2))).isEqualTo(POSITION + "01" + "03" + "02" + "00");
+        assertThat(position(OptionalInt.of(1))).isEqualTo(POSITION + "00" + "03" + "01" + "00");
     }
 
     @Test

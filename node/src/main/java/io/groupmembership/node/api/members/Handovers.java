@@ -37,7 +37,10 @@ class Handovers {
         this.writes = writes;
     }
 
-    /** Raises the format level if the token is the member's present one and all nodes allow it. */
+    /**
+     * Raises the format level if the token is the member's present one and all nodes allow it. A silent node does not
+     * stop a handover, because both forms leave the same state.
+     */
     CompletableFuture<Result> giveUp(Amend amend, long token, Optional<IdempotencyKey> key) {
         if (writes.level().includes(FormatLevel.TOKENS)) {
             return namingToken(amend, token, key);
@@ -47,9 +50,10 @@ class Handovers {
                 return ignoringToken(amend, key);
             }
             return namingToken(amend, token, key)
-                    .exceptionallyCompose(failure -> FormatLevelException.isCauseOf(failure)
-                            ? comparingHere(amend, token, key)
-                            : CompletableFuture.failedFuture(failure));
+                    .exceptionallyCompose(
+                            failure -> FormatLevelException.causeOf(failure).isPresent()
+                                    ? comparingHere(amend, token, key)
+                                    : CompletableFuture.failedFuture(failure));
         });
     }
 

@@ -46,11 +46,16 @@ public class Writes {
         return replica.submit(request).thenApply(Writes::carriedOut);
     }
 
-    /** For {@code exceptionallyCompose}: uses an older form of a request if its format level can't be reached now. */
+    /**
+     * For {@code exceptionallyCompose}: uses an older form of a request if a node is older, or holds the format level.
+     * Not if a node is only silent: the weaker form would outlast its silence.
+     */
     public static <T> Function<Throwable, CompletableFuture<T>> ifLevelIsTooLow(
             Supplier<CompletableFuture<T>> olderForm) {
-        return failure ->
-                FormatLevelException.isCauseOf(failure) ? olderForm.get() : CompletableFuture.failedFuture(failure);
+        return failure -> FormatLevelException.causeOf(failure)
+                .filter(cause -> !cause.isUndecided())
+                .map(_ -> olderForm.get())
+                .orElseGet(() -> CompletableFuture.failedFuture(failure));
     }
 
     /** The key for the request's Idempotency-Key, if it has one. */

@@ -36,9 +36,6 @@ public final class RaftAdministrator implements RaftAdministration {
     /** The limit for a new peer, which has to fetch a snapshot first. */
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(90);
 
-    /** How long a new peer has to open its ports: it may have been formed just now. */
-    private static final Duration START_LIMIT = Duration.ofSeconds(15);
-
     /** A follower that is further behind has to fetch a snapshot, or needs a long time to catch up. */
     private static final long CAUGHT_UP_ENTRIES = 10_000;
 
@@ -62,7 +59,10 @@ public final class RaftAdministrator implements RaftAdministration {
             }
             return CompletableFuture.completedFuture(expectedPeerIds)
                     .thenCompose(expected -> begin(server, division, expected, peers))
-                    .whenComplete((_, _) -> changing.set(false));
+                    .whenComplete((_, _) -> {
+                        raft.releaseLevel();
+                        changing.set(false);
+                    });
         });
     }
 
@@ -81,7 +81,7 @@ public final class RaftAdministrator implements RaftAdministration {
                         before.peerId())
                 .<CompletableFuture<RaftState>>map(
                         refusal -> CompletableFuture.failedFuture(new RefusedException(refusal)))
-                .orElseGet(() -> newPeersAnswer(before, wanted)
+                .orElseGet(() -> checkNewPeers(before, wanted)
                         .thenCompose(_ -> step(server, division, wanted, System.nanoTime() + CHANGE_LIMIT.toNanos()))
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(afterSomeSteps(
                                 BatchSender.causeOf(failure),
@@ -89,12 +89,10 @@ public final class RaftAdministrator implements RaftAdministration {
                                 raft.status().state()))));
     }
 
-    private static CompletableFuture<Void> newPeersAnswer(RaftState now, List<RaftState.Peer> wanted) {
-        return CompletableFuture.runAsync(
-                () -> wanted.stream()
-                        .filter(peer -> !now.peers().contains(peer))
-                        .forEach(peer -> NewPeerPorts.await(now.nodeId(), peer, START_LIMIT)),
-                Thread::startVirtualThread);
+    private CompletableFuture<Void> checkNewPeers(RaftState now, List<RaftState.Peer> wanted) {
+        List<RaftState.Peer> added =
+                wanted.stream().filter(peer -> !now.peers().contains(peer)).toList();
+        return CompletableFuture.runAsync(() -> new NewPeerCheck(raft).await(added), Thread::startVirtualThread);
     }
 
     /**

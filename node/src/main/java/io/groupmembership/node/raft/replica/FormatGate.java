@@ -5,7 +5,9 @@ import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.api.RaftState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +18,8 @@ import java.util.function.Function;
  * read an entry stops, and the level never falls. So a command above the state's level is proposed only if
  *
  * <ol>
- *   <li>it would change the state; otherwise the state provides its result, and
- *   <li>every node allows its level, even one that is down.
+ *   <li>it would change the state, or is meant to raise the level; otherwise the state provides its result, and
+ *   <li>every node allows its level, even one that is down. The leader also answers for a peer that it is adding.
  * </ol>
  *
  * <p>After that, the entry in the log proves that all nodes know the level.
@@ -26,7 +28,7 @@ import java.util.function.Function;
  */
 public record FormatGate(Replica replica, Function<Request, CompletableFuture<Result>> log) {
     /** Enough for a new TLS connection to a distant node. */
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+    public static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
     /** Like {@link Replica#submit}. */
     public CompletableFuture<Result> submit(Request request) {
@@ -51,11 +53,24 @@ public record FormatGate(Replica replica, Function<Request, CompletableFuture<Re
     }
 
     private Optional<CompletableFuture<Result>> resultIfUnchanged(Request request) {
+        if (request.command().equals(FormatLevel.of(request.command()).raisingCommand())) {
+            return Optional.empty();
+        }
         return replica.read(state -> state.resultIfUnchanged(request)).map(CompletableFuture::completedFuture);
     }
 
-    /** Fails at the first refusal, without waiting for silent nodes. */
+    /** A peer that was admitted while the others were asked has not agreed. */
     private CompletableFuture<Void> allowedByAll(FormatLevel needed) {
+        List<RaftState.Peer> asked = replica.status().state().peers();
+        return askAll(needed).thenCompose(_ -> replica.barrier()).thenRun(() -> {
+            if (!replica.status().state().peers().equals(asked)) {
+                throw FormatLevelException.nodesChange(needed);
+            }
+        });
+    }
+
+    /** Fails at the first refusal, without waiting for silent nodes. */
+    private CompletableFuture<Void> askAll(FormatLevel needed) {
         Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.formatSupport(ANSWER_LIMIT);
         CompletableFuture<Void> allowed = new CompletableFuture<>();
         CompletableFuture<?>[] checks = answers.entrySet().stream()

@@ -2,20 +2,24 @@ package io.groupmembership.node.raft.replica;
 
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** A command needs a format level that a node does not know, holds back, or has not confirmed. Nothing was done. */
 public final class FormatLevelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private final boolean silent;
+    private final boolean undecided;
 
-    private FormatLevelException(FormatLevel needed, String obstacle, boolean silent) {
+    private FormatLevelException(FormatLevel needed, String obstacle, boolean undecided) {
         super("this needs format level " + needed.number() + ", but " + obstacle, null, false, false);
-        this.silent = silent;
+        this.undecided = undecided;
     }
 
     /** @param support does not allow the level */
     static FormatLevelException refusedBy(String nodeId, FormatSupport support, FormatLevel needed) {
+        if (support.addsPeer()) {
+            return nodesChange(needed);
+        }
         String obstacle = support.knows(needed)
                 ? " holds the cluster at level " + support.heldAt().orElseThrow()
                         + ": raise or remove its setting gm.max-format-level (GM_MAX_FORMAT_LEVEL), and restart it"
@@ -30,14 +34,18 @@ public final class FormatLevelException extends RuntimeException {
                 true);
     }
 
-    /** Whether the node did not answer; it may allow the level. */
-    public boolean isSilent() {
-        return silent;
+    static FormatLevelException nodesChange(FormatLevel needed) {
+        return new FormatLevelException(needed, "the nodes are being changed: try again afterwards", true);
     }
 
-    /** Whether a request failed because of this. */
-    public static boolean isCauseOf(Throwable failure) {
-        return failure instanceof FormatLevelException
-                || (failure instanceof CompletionException && failure.getCause() instanceof FormatLevelException);
+    /** Whether the nodes may allow the level after all, once they all answer and none is being added. */
+    public boolean isUndecided() {
+        return undecided;
+    }
+
+    /** The reason why a request failed, if it is of this kind. */
+    public static Optional<FormatLevelException> causeOf(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof FormatLevelException level ? Optional.of(level) : Optional.empty();
     }
 }

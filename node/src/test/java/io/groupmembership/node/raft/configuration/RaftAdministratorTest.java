@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
+import io.groupmembership.node.raft.replica.FormatLevelException;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.protocol.api.RaftState;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,14 +136,83 @@ class RaftAdministratorTest {
     }
 
     @Test
+    void aPeerThatDoesNotKnowTheFormatLevelIsRefused() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1).startAll();
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+            RaftNode leader = cluster.node(cluster.leader());
+
+            assertThatThrownBy(() -> get(add(leader, older)))
+                    .cause()
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContainingAll(
+                            "node-9 runs an older release that knows only format level 2",
+                            "the cluster is at level " + FormatLevel.LATEST.number());
+            assertThat(leader.status().state().peers()).hasSize(1);
+        }
+    }
+
+    @Test
+    void noNodeRaisesTheLevelAboveThatOfAPeerThatIsBeingAdded() throws Exception {
+        try (TestCluster cluster =
+                        new TestCluster(directory, 2).foundAtFirstLevel().startAll();
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+            RaftNode leader = cluster.node(cluster.leader());
+            RaftNode follower = cluster.node(cluster.follower());
+
+            CompletableFuture<RaftState> adding = add(leader, older);
+            await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(follower));
+
+            assertThatThrownBy(() -> get(raise(follower, FormatLevel.TOKENS)))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            FormatLevelException.class,
+                            refusal -> assertThat(refusal.isUndecided()).isTrue())
+                    .hasMessageContaining("the nodes are being changed");
+            get(raise(follower, FormatLevel.AMENDMENTS));
+            assertThat(adding).isNotDone();
+        }
+    }
+
+    @Test
+    void aRiseThatWasAllowedBeforeAnOlderPeerCameRefusesThatPeer() throws Exception {
+        try (TestCluster cluster =
+                        new TestCluster(directory, 1).foundAtFirstLevel().startAll();
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+            RaftNode leader = cluster.node(cluster.leader());
+            CompletableFuture<RaftState> adding = add(leader, older);
+            await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(leader));
+
+            // past the gate, like a command that is on its way
+            get(leader.submitInTerm(leader.status().state().term(), FormatLevel.TOKENS.raisingCommand()));
+
+            assertThatThrownBy(() -> get(adding)).hasMessageContaining("the cluster is at level 3");
+            get(raise(leader, FormatLevel.LATEST));
+        }
+    }
+
+    private static boolean addsPeer(RaftNode asked) {
+        return asked.formatSupport(TestCluster.PATIENCE).values().stream()
+                .flatMap(answer -> answer.join().stream())
+                .anyMatch(FormatSupport::addsPeer);
+    }
+
+    private static CompletableFuture<RaftState> add(RaftNode leader, StuckPeer added) {
+        List<RaftState.Peer> peers = new ArrayList<>(leader.status().state().peers());
+        peers.add(added.peer());
+        return new RaftAdministrator(leader).changeConfiguration(Optional.empty(), peers);
+    }
+
+    private static CompletableFuture<Result> raise(RaftNode node, FormatLevel level) {
+        return node.submit(new Request(Optional.empty(), level.raisingCommand()));
+    }
+
+    @Test
     void aSecondChangeWhileAJoinerCatchesUpIsRefusedAndNothingIsDone() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1).startAll();
-                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                StuckPeer stuck = new StuckPeer(FormatSupport.upTo(FormatLevel.LATEST))) {
             RaftNode leader = cluster.node(cluster.leader());
             List<RaftState.Peer> one = leader.status().state().peers();
-            String address = "127.0.0.1:" + silent.getLocalPort();
-            RaftState.Peer nobody = new RaftState.Peer("node-2." + UUID.randomUUID(), address, address, address);
-            List<RaftState.Peer> two = List.of(one.getFirst(), nobody);
+            List<RaftState.Peer> two = List.of(one.getFirst(), stuck.peer());
 
             // two administrators, so that it is Ratis that knows of the first change
             List<CompletableFuture<RaftState>> changes = Stream.generate(

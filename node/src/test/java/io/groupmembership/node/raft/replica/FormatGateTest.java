@@ -78,7 +78,8 @@ class FormatGateTest {
 
     @Test
     void requestsThatAreRefusedOrChangeNothingLeaveTheLevelAlone() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).foundAtFirstLevel().startAll()) {
             long a = joinA(cluster.node(cluster.leader()));
             RaftNode node = cluster.node(cluster.follower());
 
@@ -97,7 +98,7 @@ class FormatGateTest {
 
     @Test
     void oneNodeHoldsTheClusterUntilItRestartsWithoutTheSetting() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, 3).foundAtFirstLevel()) {
             RaftNode node = cluster.start("node-1");
             cluster.start("node-2");
             RaftNode held = cluster.start("node-3", OptionalInt.of(2));
@@ -125,7 +126,8 @@ class FormatGateTest {
 
     @Test
     void aHoldBelowTheLevelNeitherLowersItNorStopsTheNode() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 1).foundAtFirstLevel().startAll()) {
             RaftNode before = cluster.node(cluster.leader());
             submit(before, amend("a", new Amendment.GivesUp(joinA(before))));
             cluster.stop("node-1");

@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.cli.local.LocalPorts;
@@ -55,6 +56,15 @@ class ReleasedStateIT {
         assertValues(cluster);
         assertThat(group.join(cluster.apis().getLast(), "m-5", "127.0.0.1:9", "tcp"))
                 .isGreaterThan(4);
+        assertThat(formatLevel(cluster)).as("after the upgrade alone").isEqualTo(1);
+
+        String admin = "127.0.0.1:" + cluster.place("node-1").adminPort();
+        await().atMost(ProcessCluster.LIMIT)
+                .untilAsserted(
+                        () -> assertThat(GmRun.of(directory, Map.of(), "nodes", "complete-upgrade", "--admin", admin)
+                                        .out())
+                                .contains("the format level rose from 1"));
+        assertThat(formatLevel(cluster)).isGreaterThanOrEqualTo(7);
     }
 
     @Test
@@ -78,6 +88,16 @@ class ReleasedStateIT {
         assertThat(group.view().get("members")).isEmpty();
         assertThat(group.awaitRemoval("m-1").get("reason").asText()).isEqualTo("evicted");
         assertValues(cluster);
+        assertThat(formatLevel(cluster)).as("that of the backup").isEqualTo(1);
+    }
+
+    private static int formatLevel(ProcessCluster cluster) throws IOException, InterruptedException {
+        return cluster.apis()
+                .getFirst()
+                .get("/v1/nodes")
+                .json()
+                .get("formatLevel")
+                .asInt();
     }
 
     private void unpack(String name) throws IOException, InterruptedException {

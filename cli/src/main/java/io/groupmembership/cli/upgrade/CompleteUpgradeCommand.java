@@ -1,0 +1,136 @@
+package io.groupmembership.cli.upgrade;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.Connector;
+import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.http.ServerList;
+import io.groupmembership.cli.http.TlsOptions;
+import io.groupmembership.cli.kubernetes.AdminPort;
+import io.groupmembership.cli.local.ClusterDirectory;
+import io.groupmembership.cli.local.LocalChange;
+import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.CompletedUpgrade;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Raises the format level to the highest that the nodes know. */
+@Command(
+        name = "complete-upgrade",
+        description = "Turn on all features of the release that the nodes run.",
+        footer = {
+            "",
+            "Raises the format level, so that no feature needs all nodes later. This ends the way back to an older",
+            "release. It changes nothing if a node is older, holds the level, or does not answer."
+        })
+public final class CompleteUpgradeCommand implements Callable<Integer> {
+    private static final Request COMPLETE = new Request("POST", "/v1/raft/upgrade", Map.of(), new byte[0]);
+
+    private final Invocation invocation;
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            description = "The admin port of any node of the cluster; can be repeated."
+                    + " Default: the cluster that gm up runs here.")
+    private List<String> admin = new ArrayList<>();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The directory of gm up (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    private Optional<Path> data = Optional.empty();
+
+    @Option(
+            names = "--kubernetes",
+            paramLabel = "[NAMESPACE/]CLUSTER",
+            description = "The GroupMembershipCluster. kubectl must be allowed to read its operator's Secret, and to"
+                    + " forward a port. Default: $GM_KUBERNETES.")
+    private Optional<String> kubernetes = Optional.empty();
+
+    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
+    private Optional<String> context = Optional.empty();
+
+    @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
+    private final TlsOptions tls = new TlsOptions();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = DurationText.class,
+            description = "How long to wait for a silent node (default 10s).")
+    private Duration timeout = Duration.ofSeconds(10);
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public CompleteUpgradeCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        CompletedUpgrade done = complete();
+        String words = done.formatLevel() == done.previousFormatLevel()
+                ? "nothing to do: the format level is already " + done.formatLevel()
+                : "the upgrade is complete: the format level rose from " + done.previousFormatLevel() + " to "
+                        + done.formatLevel();
+        invocation.out().println(output.isJson() ? Json.pretty(done) : words);
+        return ExitCode.OK;
+    }
+
+    private CompletedUpgrade complete() throws IOException {
+        boolean here = !admin.isEmpty() || data.isPresent() || tls.isGiven();
+        if (here && (kubernetes.isPresent() || context.isPresent())) {
+            throw new CliFailure(
+                    ExitCode.USAGE, "--kubernetes: finds the nodes by itself: omit --admin, --data and TLS options");
+        }
+        if (!admin.isEmpty() && data.isPresent()) {
+            throw new CliFailure(ExitCode.USAGE, "--admin and --data name different clusters: use only one of them");
+        }
+        Optional<String> cluster = here ? Optional.empty() : kubernetes.or(() -> invocation.variable("GM_KUBERNETES"));
+        if (cluster.isPresent()) {
+            try (AdminPort port = AdminPort.ofAnyNode(invocation, cluster.get(), context)) {
+                return send(port.connector(), List.of(port.server()));
+            }
+        }
+        if (context.isPresent()) {
+            throw new CliFailure(ExitCode.USAGE, "--kubernetes: is required with --context");
+        }
+        if (!admin.isEmpty()) {
+            Connector connector = tls.connector(invocation, Optional.empty());
+            return send(connector, ServerList.parse("--admin", String.join(",", admin), connector));
+        }
+        ClusterDirectory directory = new ClusterDirectory(data.orElse(invocation.defaultDataDirectory()));
+        try (LocalChange local = LocalChange.begin(directory)) {
+            Connector connector = tls.connector(invocation, directory.tls().administrator());
+            return send(connector, local.admins().stream().map(connector::url).toList());
+        }
+    }
+
+    private CompletedUpgrade send(Connector connector, List<URI> nodes) {
+        Answer answer = new ApiClient(connector, nodes, timeout).send(COMPLETE);
+        if (answer.status() == 404) {
+            throw Refusal.olderNode(answer.server(), "this command", ". Or is this not its admin port?");
+        }
+        return Json.read(Refusal.orAnswer(answer).body(), CompletedUpgrade.class);
+    }
+}
