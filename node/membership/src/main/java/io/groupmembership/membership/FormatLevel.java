@@ -26,7 +26,7 @@ public enum FormatLevel {
 
     /** Groups have shards. */
     SHARDS(7, 8),
-    /** A seat moves to another node if its own does not hear the member. */
+    /** A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. */
     SEAT_MOVES(8, 9);
 
     /** The highest level that this release knows. */

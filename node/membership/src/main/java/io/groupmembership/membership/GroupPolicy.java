@@ -20,6 +20,9 @@ public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats
     /** The most heartbeats a second for all members with three seats in a cluster. */
     public static final int MAX_SEAT_HEARTBEATS = 6_000;
 
+    /** How many of them are kept for members that need three seats. */
+    public static final int RESERVED_SEAT_HEARTBEATS = 1_500;
+
     /** With an interval of a second, a lease of this length outlasts an election and the change of a monitor. */
     private static final int SLOW_MISSES = 7;
 

@@ -454,6 +454,10 @@ public final class MembershipState {
         if (needed.includes(FormatLevel.KEEPING)) {
             tables.kept().follow();
         }
+        // older nodes keep no reserve, and must arrive at the same state
+        if (needed.includes(FormatLevel.SEAT_MOVES)) {
+            tables.groups().seatLoad().keepReserve();
+        }
     }
 
     Tables tables() {

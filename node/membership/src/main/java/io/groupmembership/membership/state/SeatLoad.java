@@ -9,6 +9,12 @@ final class SeatLoad {
     private static final long PARTS = 1_000_000;
 
     private long parts;
+    private boolean keepsReserve;
+
+    /** From now on, members that also work with one seat leave {@value GroupPolicy#RESERVED_SEAT_HEARTBEATS} free. */
+    void keepReserve() {
+        keepsReserve = true;
+    }
 
     private static long partsOfMember(GroupPolicy policy) {
         return Member.THREE_SEATS.size() * PARTS * 1_000 / Math.max(1, policy.intervalMillis());
@@ -31,7 +37,7 @@ final class SeatLoad {
     }
 
     boolean hasRoomForMember(GroupPolicy policy) {
-        return isAllowed(parts + partsOfMember(policy));
+        return isAllowed(parts + partsOfMember(policy), policy);
     }
 
     /** Whether the members of a group may have this policy instead of their present one. */
@@ -41,10 +47,11 @@ final class SeatLoad {
             changed -= member.hasSeats() ? partsOfMember(group.policy()) : 0;
             changed += SeatAssignment.getsSeats(member, policy) ? partsOfMember(policy) : 0;
         }
-        return changed <= parts || isAllowed(changed);
+        return changed <= parts || isAllowed(changed, policy);
     }
 
-    private static boolean isAllowed(long sum) {
-        return sum <= GroupPolicy.MAX_SEAT_HEARTBEATS * PARTS;
+    private boolean isAllowed(long sum, GroupPolicy policy) {
+        boolean yields = keepsReserve && policy.seats() == GroupPolicy.Seats.THREE_IF_ROOM;
+        return sum <= (GroupPolicy.MAX_SEAT_HEARTBEATS - (yields ? GroupPolicy.RESERVED_SEAT_HEARTBEATS : 0)) * PARTS;
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class SeatsTest {
     private static final GroupPolicy SHORT = new GroupPolicy(100, 4, 1_000, Seats.THREE);
+    private static final GroupPolicy MEDIUM = new GroupPolicy(1_000, 5, 10_000, Seats.THREE_IF_ROOM);
 
     private final TestCluster cluster = TestCluster.withNodes(3);
 
@@ -127,6 +128,36 @@ class SeatsTest {
 
         cluster.apply(cluster.leaving(ORDERS, "o0"));
         assertThat(cluster.join(PAYMENTS, current("b", 2))).isInstanceOf(Result.Joined.class);
+    }
+
+    @Test
+    void membersThatAlsoWorkWithOneSeatLeaveAReserveAlsoAfterARestart() {
+        cluster.apply(FormatLevel.SEAT_MOVES.raisingCommand());
+        cluster.restart();
+        fillWithMembersThatAlsoWorkWithOneSeat();
+        assertThat(cluster.member(ORDERS, "o1499").hasSeats()).isTrue();
+        assertThat(cluster.member(ORDERS, "o1500").hasSeats()).isFalse();
+        assertThat(cluster.apply(new Command.PutPolicy(ORDERS, MEDIUM))).isEqualTo(PolicyRule.TOO_MANY_HEARTBEATS);
+
+        IntStream.range(0, 50).forEach(i -> cluster.in(PAYMENTS, current("m" + i, i)));
+
+        assertThat(cluster.member(PAYMENTS, "m49").hasSeats()).isTrue();
+        assertThat(cluster.join(PAYMENTS, current("b", 2))).isEqualTo(PolicyRule.TOO_MANY_HEARTBEATS);
+    }
+
+    @Test
+    void thereIsNoReserveAtALevelThatOlderNodesKnow() {
+        cluster.apply(FormatLevel.SHARDS.raisingCommand());
+
+        fillWithMembersThatAlsoWorkWithOneSeat();
+
+        assertThat(cluster.member(ORDERS, "o1999").hasSeats()).isTrue();
+    }
+
+    private void fillWithMembersThatAlsoWorkWithOneSeat() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, SHORT));
+        cluster.apply(new Command.PutPolicy(ORDERS, MEDIUM));
+        IntStream.range(0, 2_000).forEach(i -> cluster.in(ORDERS, current("o" + i, i)));
     }
 
     @Test

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 class Policies {
     private static final String RISK = "so the death of the Raft leader may fence them";
-    private static final String ABOVE_LIMIT =
-            "three seats would exceed the limit of " + GroupPolicy.MAX_SEAT_HEARTBEATS + " heartbeats a second";
+    private static final String ABOVE_LIMIT = "three seats would exceed the limit of " + GroupPolicy.MAX_SEAT_HEARTBEATS
+            + " heartbeats a second, or take the last " + GroupPolicy.RESERVED_SEAT_HEARTBEATS
+            + ", which are kept for shorter policies";
 
     private final Replica replica;
     private final Writes writes;
