@@ -32,7 +32,7 @@ public final class Candidates implements Started.Part {
     private final Path directory;
     private final Beliefs beliefs = new Beliefs();
     private final ShardOwners owners = new ShardOwners();
-    private final Map<String, URI> agents = new ConcurrentHashMap<>();
+    private final Map<String, URI> withoutShards = new ConcurrentHashMap<>();
     private int shards;
     private final List<Candidate> all = new CopyOnWriteArrayList<>();
 
@@ -67,7 +67,7 @@ public final class Candidates implements Started.Part {
                         home, directory, servers, group.name(), memberId, arguments.toArray(String[]::new)),
                 new Application(memberId, URI.create("http://" + address), readers, beliefs));
         all.add(candidate);
-        agents.put(memberId, URI.create("http://" + address));
+        withoutShards.put(memberId, URI.create("http://" + address));
         candidate.agent().incarnation();
         return candidate;
     }
@@ -77,7 +77,8 @@ public final class Candidates implements Started.Part {
         shards = count;
         assertThat(node().put(group.path() + "/shards", Map.of("count", count)).status())
                 .isEqualTo(200);
-        agents.forEach(owners::add);
+        withoutShards.forEach(owners::add);
+        withoutShards.clear();
     }
 
     /** Call this when some member may lead. */

@@ -57,16 +57,7 @@ class LauncherIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Path built = shared.resolve("built");
-        program = shared.resolve("gm-launcher");
-        Process build = new ProcessBuilder(
-                        Home.PATH.resolve("sidecar/launcher/build").toString(), built.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = String.join("\n", build.inputReader().lines().toList());
-        assertThat(build.waitFor()).as(said).isZero();
-        assertThat(Tool.status(built.toString(), "--install", program.toString()))
-                .isZero();
+        program = Launcher.install(shared);
         cluster = ProcessCluster.create(shared).startAll();
     }
 
