@@ -70,8 +70,8 @@ class EarlierLeases {
         if (expired || joiners.stream().noneMatch(joiner -> joiner.spec().mode() == HeartbeatMode.UDP)) {
             return CompletableFuture.completedFuture(null);
         }
-        // needs no barrier: a node serves clients only once its state has reached the new epoch
-        return reads.readHere(this::timeLeft).thenAccept(left -> {
+        // after a barrier, because a node that was just added does not know of the restore yet
+        return reads.readLatest(this::timeLeft).thenAccept(left -> {
             if (left.isPositive()) {
                 throw Problems.unavailable(
                         "this cluster was restored or recovered, and members of the old one may still hold leases:"
@@ -89,11 +89,18 @@ class EarlierLeases {
         }
     }
 
+    private Optional<Command> end(MembershipState state) {
+        synchronized (rule) {
+            return rule.end(state, clockNanos.getAsLong());
+        }
+    }
+
     private void run() {
         try {
-            do {
+            while (!recordEnd()) {
                 Thread.sleep(PERIOD);
-            } while (!recordEnd());
+            }
+            expired = true;
         } catch (InterruptedException e) {
             // this node is stopping
         }
@@ -104,19 +111,17 @@ class EarlierLeases {
         if (!replica.servesClients()) {
             return false;
         }
-        Optional<Command> end = replica.read(state -> {
-            synchronized (rule) {
-                return rule.end(state, clockNanos.getAsLong());
-            }
-        });
         try {
+            // after a barrier, because the empty state of a starting node has no wait either
+            Optional<Command> end = reads.readLatest(this::end).get();
             if (end.isPresent()) {
                 Result _ =
                         replica.submit(new Request(Optional.empty(), end.get())).get();
             }
+            return replica.read(RestoreWait::hasEnded);
         } catch (ExecutionException e) {
             LOG.debug("the end of the wait for earlier leases is not recorded yet", e);
+            return false;
         }
-        return replica.read(RestoreWait::hasEnded);
     }
 }

@@ -87,4 +87,15 @@ class EarlierLeasesTest {
         EarlierLeases restarted = new EarlierLeases(replica, new Reads(replica), clockNanos::get);
         assertThat(restarted.admit(WITH_LEASE)).succeedsWithin(LIMIT);
     }
+
+    @Test
+    void aNodeThatHasNotCaughtUpConcludesNothingFromItsEmptyState() throws InterruptedException {
+        replica.setMood(InMemoryReplica.Mood.NO_MAJORITY);
+        assertThat(earlier.recordEnd()).isFalse();
+        assertThat(earlier.admit(WITH_LEASE)).failsWithin(LIMIT);
+
+        replica.setMood(InMemoryReplica.Mood.WORKING);
+        replica.submitTogether(List.of(NEW_EPOCH));
+        assertThatThrownBy(() -> earlier.admit(WITH_LEASE).join()).hasMessageContaining("may still hold leases");
+    }
 }
