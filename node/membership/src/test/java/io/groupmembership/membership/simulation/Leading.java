@@ -44,7 +44,7 @@ final class Leading {
     }
 
     void applied(Entry entry) {
-        repeated.applied(entry);
+        repeated.applied(entry, node.state);
     }
 
     private void planShards() {

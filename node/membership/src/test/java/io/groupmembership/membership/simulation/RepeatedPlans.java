@@ -4,12 +4,13 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.state.MembershipState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Fails if a leader keeps making the same plan for the same shards, although it has applied that plan. */
+/** Fails if a leader keeps making the same plan for the same shards, although applying it changes nothing. */
 final class RepeatedPlans {
     /** Fewer can happen if another command undoes the plan, or if a late copy of an earlier one is applied. */
     private static final int MAX_REPEATS = 2;
@@ -18,10 +19,14 @@ final class RepeatedPlans {
 
     private final Map<GroupKey, Planned> latest = new HashMap<>();
 
-    void planned(Command.MoveShards plan, ShardMap map) {
-        List<List<Long>> shards = IntStream.range(0, map.summary().count())
+    private static List<List<Long>> ownersAndHeirs(ShardMap map) {
+        return IntStream.range(0, map.summary().count())
                 .mapToObj(shard -> List.of(map.owner(shard), map.heir(shard)))
                 .toList();
+    }
+
+    void planned(Command.MoveShards plan, ShardMap map) {
+        List<List<Long>> shards = ownersAndHeirs(map);
         Planned before = latest.get(plan.group());
         int repeats =
                 before != null && before.plan().equals(plan) && before.shards().equals(shards)
@@ -33,7 +38,11 @@ final class RepeatedPlans {
         latest.put(plan.group(), new Planned(plan, shards, repeats, false));
     }
 
-    void applied(Entry entry) {
+    /** @param state after the entry */
+    void applied(Entry entry, MembershipState state) {
+        latest.entrySet()
+                .removeIf(last -> !ownersAndHeirs(state.shards(last.getKey()).orElse(ShardMap.NONE))
+                        .equals(last.getValue().shards()));
         latest.replaceAll((_, last) -> entry.batch().requests().stream()
                         .anyMatch(request -> request.command().equals(last.plan()))
                 ? new Planned(last.plan(), last.shards(), last.repeats(), true)

@@ -224,7 +224,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                 new SeatMutation(
                         "one seat's move renews all",
                         NO_LEADER,
-                        0,
+                        320,
                         moved((before, after) -> seat -> new Member.Seat(seat.slot(), after.assignmentEpoch()))),
                 new SeatMutation(
                         "an epoch is used again",
