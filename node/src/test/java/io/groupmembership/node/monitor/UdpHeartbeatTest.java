@@ -12,6 +12,9 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.Member.Seat;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -496,6 +499,26 @@ class UdpHeartbeatTest {
         watching.detector.probed("node-9", List.of(new PeerMessage.Finding(1, 1, true)));
         stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
         // Then
+        assertThat(watching.assignments()).isEmpty();
+    }
+
+    @Test
+    void aSilentSeatIsHandedToANodeThatReachesTheMemberAndHasNoSeat() throws IOException {
+        // Given seats in the slots 0 to 2, and a node in slot 3
+        watching.detector.nodesAre(Stream.of(0, 1, 2, 3)
+                .map(slot -> new NodeRecord(slot, "node-" + (slot + 1), "", "", "", true, 1, 0, 0, -1))
+                .toList());
+        process.answers(UdpMember::silence);
+        MonitoredMember alone = stepped.member(1);
+        Member seated = alone.member().seated(List.of(new Seat(1, 1), new Seat(0, 1), new Seat(2, 4)));
+        stepped.monitor(MonitoredMember.by(0, Watching.GROUP, seated, alone.policy(), 7));
+        stepped.passUntil(() -> !watching.questions().isEmpty());
+        // When
+        watching.detector.probed("node-2", List.of(new PeerMessage.Finding(1, 4, true)));
+        watching.detector.probed("node-4", List.of(new PeerMessage.Finding(1, 4, true)));
+        stepped.passUntil(() -> !watching.seatMoves().isEmpty());
+        // Then
+        assertThat(watching.seatMoves()).containsExactly(new Command.SeatMove(Watching.GROUP, "m1", 1, 2, 1, "node-4"));
         assertThat(watching.assignments()).isEmpty();
     }
 

@@ -181,6 +181,10 @@ final class Watching implements AutoCloseable {
         return List.copyOf(listener.assignments);
     }
 
+    List<Command.SeatMove> seatMoves() {
+        return List.copyOf(listener.seatMoves);
+    }
+
     List<PeerMessage.Question> questions() {
         return List.copyOf(listener.questions);
     }
@@ -209,6 +213,7 @@ final class Watching implements AutoCloseable {
         private final AtomicReference<HeartbeatDetector> detector = new AtomicReference<>();
         private final ConcurrentLinkedQueue<Command.Target> suspicions = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Command.Assignment> assignments = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<Command.SeatMove> seatMoves = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<PeerMessage.Question> questions = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
         private final AtomicInteger beats = new AtomicInteger();
@@ -229,7 +234,9 @@ final class Watching implements AutoCloseable {
         }
 
         @Override
-        public void moveSeats(List<Command.SeatMove> moves) {}
+        public void moveSeats(List<Command.SeatMove> moves) {
+            seatMoves.addAll(moves);
+        }
 
         @Override
         public void ask(List<PeerMessage.Question> asked) {
