@@ -1,14 +1,21 @@
 package io.groupmembership.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.leaders.Candidates;
+import io.groupmembership.e2e.processes.Listener;
+import io.groupmembership.e2e.processes.NodeStrain;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Every fault alone and all together: the histories are linearizable, all nodes show the same views, and applications
  * lead one after the other. Writes go on during a single fault that leaves a majority.
+ *
+ * <p>The cluster is old and nearly full, and its nodes have the memory of a default pod. That must suffice, and nothing
+ * of that state may be lost.
  */
 @ExtendWith(Started.class)
 @Tag("long")
@@ -35,17 +45,35 @@ class ChaosIT {
     /** A history is judged when it is over, so a long run has several. */
     private static final Duration LONGEST = Duration.ofMinutes(6);
 
+    /** Of the store; the clients need the rest. */
+    private static final double FILLED = 0.98;
+
     @TempDir
     static Path directory;
 
     private static Rig rig;
     private static Judge judge;
     private static Candidates candidates;
+    private static NodeStrain strain;
+    private static AgedState aged;
+
+    /** Where the aged members answer. */
+    @AutoClose
+    private static @Nullable Listener site;
 
     @BeforeAll
     static void start() throws Exception {
         judge = Judge.build();
-        rig = Rig.start(directory);
+        rig = Rig.startAsPods(directory);
+        strain = rig.watchStrain();
+        site = new Listener(InetAddress.getByName(rig.network.here()), 0);
+        aged = new AgedState(rig, site.address()).age(1).fill(FILLED);
+        await("a new node needs a snapshot").atMost(Rig.WHOLE_LIMIT).until(() -> {
+            aged.rewrite();
+            return rig.hasPurged(0);
+        });
+        assertThat(aged.refused()).as("%s", aged).isZero();
+        strain.assertMemorySufficed();
         candidates = LeadCheck.startGroup(rig, directory);
         System.out.println(ChaosRun.Report.HEAD);
     }
@@ -57,7 +85,7 @@ class ChaosIT {
     @ParameterizedTest
     @EnumSource
     void eachFaultAlone(Fault fault) throws Exception {
-        assertNoViolation(new ChaosRun(rig, candidates, List.of(fault), seed()).run(directory, judge, ALONE));
+        assertNoViolation(List.of(fault), ALONE);
     }
 
     static Stream<Duration> together() {
@@ -68,14 +96,22 @@ class ChaosIT {
     @ParameterizedTest
     @MethodSource("together")
     void allFaultsTogether(Duration time) throws Exception {
-        assertNoViolation(new ChaosRun(rig, candidates, List.of(Fault.values()), seed()).run(directory, judge, time));
+        assertNoViolation(List.of(Fault.values()), time);
     }
 
-    private static void assertNoViolation(ChaosRun.Report report) {
+    private static void assertNoViolation(List<Fault> faults, Duration time) throws Exception {
+        int transfers = strain.transfers();
+        ChaosRun.Report report = new ChaosRun(rig, candidates, faults, seed()).run(directory, judge, time);
         System.out.println(report);
+        System.out.println(strain.lastWords());
+        strain.assertMemorySufficed();
         assertThat(report.operations()).isPositive();
         assertThat(report.violations()).as("seed %d", report.seed()).isEmpty();
         assertThat(report.handovers()).isPositive();
+        if (faults.stream().anyMatch(Fault::forcesASnapshot)) {
+            assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
+            aged.assertAllThere();
+        }
     }
 
     @Test

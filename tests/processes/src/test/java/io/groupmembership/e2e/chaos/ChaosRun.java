@@ -5,10 +5,9 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.leaders.Candidates;
+import io.groupmembership.e2e.processes.Listener;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,9 +136,8 @@ final class ChaosRun {
     private void underFaults(Nemesis nemesis, LeadCheck lead, History history, Duration time)
             throws IOException, InterruptedException {
         List<Thread> clients = List.of();
-        try (ServerSocket members = new ServerSocket(0, 256, InetAddress.getByName(rig.network.here()))) {
-            Thread.ofVirtual().name("members").start(() -> acceptAll(members));
-            clients = startClients(history, rig.network.here() + ":" + members.getLocalPort());
+        try (Listener members = new Listener(InetAddress.getByName(rig.network.here()), 0)) {
+            clients = startClients(history, members.address());
             nemesis.run(time);
         } finally {
             stopping = true;
@@ -184,17 +182,6 @@ final class ChaosRun {
             surprises.add(Thread.currentThread().getName() + ": " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The members: whoever connects finds them alive. */
-    private static void acceptAll(ServerSocket members) {
-        while (!members.isClosed()) {
-            try (Socket accepted = members.accept()) {
-                accepted.setSoLinger(true, 0);
-            } catch (IOException e) {
-                // the other side was faster, or this one is closed
-            }
         }
     }
 }

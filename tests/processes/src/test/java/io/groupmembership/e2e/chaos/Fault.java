@@ -221,6 +221,16 @@ enum Fault {
                     ? to.nodeId + " " + Configuration.transfer(leader.get(), to).status()
                     : "nobody leads";
         }
+    },
+
+    /** A node is down until the others have purged the entries that it lacks. */
+    LEFT_BEHIND {
+        @Override
+        String strike(Rig rig, SplittableRandom random) throws InterruptedException {
+            RigNode node = oneOrLeader(rig, random);
+            rig.kill(node);
+            return node.nodeId + (Backlog.outrun(rig) ? "" : ", but writes have stopped");
+        }
     };
 
     /** Begins it; returns what was drawn. */
@@ -229,6 +239,11 @@ enum Fault {
     /** Whether writes must go on while this is the only fault. */
     boolean leavesAMajority() {
         return this != KILL_MAJORITY && this != PAUSE && this != LOSS;
+    }
+
+    /** Whether a node then needs a snapshot, if this is the only fault and the log has been purged before. */
+    boolean forcesASnapshot() {
+        return this == WIPE || this == LEFT_BEHIND;
     }
 
     /** Its name as people read it. */

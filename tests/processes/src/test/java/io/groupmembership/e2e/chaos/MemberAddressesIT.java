@@ -64,7 +64,8 @@ class MemberAddressesIT {
         Map<String, String> names = Map.of(
                 "JAVA_TOOL_OPTIONS", hostsFile(network.address(WEB) + " web-01"), "GM_TRUSTED_PROXIES", "127.0.0.1");
         for (int place = 1; place <= 2; place++) {
-            nodes.add(new RigNode(place, network, directory, directory.resolve("volume-" + place), names));
+            nodes.add(new RigNode(
+                    place, RigNode.small(), network, directory, directory.resolve("volume-" + place), names));
             nodes.getLast().start();
         }
         formCluster();

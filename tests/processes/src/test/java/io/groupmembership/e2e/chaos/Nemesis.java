@@ -40,7 +40,12 @@ final class Nemesis {
         List<Fault> left = new ArrayList<>(faults);
         int count = Math.min(left.size(), 1 + random.nextInt(3));
         for (int i = 0; i < count; i++) {
-            Fault fault = left.remove(random.nextInt(left.size()));
+            Fault fault = left.get(random.nextInt(left.size()));
+            if (strikes.isEmpty() && left.contains(Fault.WIPE)) {
+                // so that even a short run transfers a snapshot
+                fault = Fault.WIPE;
+            }
+            left.remove(fault);
             if (fault == Fault.WIPE) {
                 // a second volume that is lost would be a majority
                 left.remove(Fault.SCALE);

@@ -3,10 +3,14 @@ package io.groupmembership.e2e.chaos;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.processes.CLibrary;
+import io.groupmembership.e2e.processes.DefaultPod;
+import io.groupmembership.e2e.processes.NodeStrain;
+import io.groupmembership.e2e.processes.RaftFiles;
 import io.groupmembership.e2e.processes.SetClocks;
 import io.groupmembership.e2e.processes.SmallDisk;
 import java.io.IOException;
@@ -35,7 +39,6 @@ import java.util.stream.IntStream;
 final class Rig implements Nodes, Started.Part {
     static final int NODES = 3;
     static final int PLACES = 5;
-    private static final int DISK_MEGABYTES = 512;
     /** For nodes that start and come in, on a machine that has more to do. */
     static final Duration WHOLE_LIMIT = Duration.ofMinutes(3);
 
@@ -62,27 +65,38 @@ final class Rig implements Nodes, Started.Part {
         this.clocks = clocks;
     }
 
-    /** Makes one and waits until it serves; skips the test where this machine can't. */
+    /** Makes one with small heaps, and waits until it serves. Skips the test if this machine can't run it. */
     static Rig start(Path directory) throws IOException, InterruptedException {
+        return start(directory, RigNode.small());
+    }
+
+    /** The same with the JVM of a {@link DefaultPod}. Only a soak has the time for the second compiler. */
+    static Rig startAsPods(Path directory) throws IOException, InterruptedException {
+        NodeLaunch launch = DefaultPod.launch();
+        return start(directory, Boolean.getBoolean("gm.soak") ? launch : launch.with(RigNode.QUICK_COMPILER));
+    }
+
+    private static Rig start(Path directory, NodeLaunch launch) throws IOException, InterruptedException {
         assumeTrue(Network.isPossible(), "network namespaces and iptables are wanted, and root");
         Optional<SetClocks> clocks = SetClocks.make(directory);
         assumeTrue(clocks.isPresent(), "a C compiler is wanted");
         Path delay = CLibrary.program(directory, "delay").orElseThrow();
         Rig rig = Started.add(new Rig(Network.make(PLACES), directory, clocks.orElseThrow(), delay));
-        rig.build();
+        rig.build(launch);
         return rig;
     }
 
-    private void build() throws IOException, InterruptedException {
+    private void build(NodeLaunch launch) throws IOException, InterruptedException {
         Path library = CLibrary.compile(directory, "disk").orElseThrow();
         for (int place = 1; place <= PLACES; place++) {
             Path volume = Files.createDirectory(directory.resolve("volume-" + place));
-            disks.put(place, SmallDisk.mount(volume, DISK_MEGABYTES).orElseThrow());
+            disks.put(
+                    place, SmallDisk.mount(volume, DefaultPod.volumeMegabytes()).orElseThrow());
             Map<String, String> environment = new LinkedHashMap<>(clocks.environment("node-" + place));
             environment.merge("LD_PRELOAD", library.toString(), (one, other) -> one + " " + other);
             environment.put("DISK", faultOfDisk(place).toString());
             environment.put("VOLUME", volume.toString());
-            nodes.add(new RigNode(place, network, directory, volume, environment));
+            nodes.add(new RigNode(place, launch, network, directory, volume, environment));
         }
         supervisor.start();
         for (int place = 1; place <= NODES; place++) {
@@ -140,6 +154,27 @@ final class Rig implements Nodes, Started.Part {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /** Begins to watch the memory and the snapshots of all nodes. */
+    NodeStrain watchStrain() {
+        return NodeStrain.of(
+                nodes.stream().map(RigNode::log).toList(),
+                () -> nodes.stream().flatMap(node -> node.pid().stream()).toList());
+    }
+
+    /** Whether none of the usual nodes has this entry in its log any more. */
+    boolean hasPurged(long index) throws IOException {
+        for (RigNode node : usual()) {
+            if (!files(node).hasPurged(index)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    RaftFiles files(RigNode node) {
+        return new RaftFiles(node.data(), clusterId);
     }
 
     // ---- life and death

@@ -17,17 +17,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a rig: its place, its volume and, while it runs, its process. For every thread. */
 final class RigNode {
+    static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
-    private static final List<String> SMALL = List.of(
-            "-Xms32m",
-            "-Xmx192m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
+    private static final List<String> SETTINGS = List.of(
             // some cores run all nodes and their clients: an election must not come from that
             "-Dgm.election-timeout=400ms",
             "-Dgm.node-timeout=1s",
@@ -37,6 +36,7 @@ final class RigNode {
 
     final int place;
     final String nodeId;
+    private final NodeLaunch launch;
     private final Network network;
     private final Path directory;
     private final Path volume;
@@ -48,13 +48,25 @@ final class RigNode {
      * @param directory for its log
      * @param volume where its data is, below
      */
-    RigNode(int place, Network network, Path directory, Path volume, Map<String, String> environment) {
+    RigNode(
+            int place,
+            NodeLaunch launch,
+            Network network,
+            Path directory,
+            Path volume,
+            Map<String, String> environment) {
         this.place = place;
         this.nodeId = "node-" + place;
+        this.launch = launch;
         this.network = network;
         this.directory = directory;
         this.volume = volume;
         this.environment = environment;
+    }
+
+    /** For a node with little state. */
+    static NodeLaunch small() {
+        return NodeLaunch.ofHome(Home.PATH).with("-Xms32m", "-Xmx192m", "-XX:-UsePerfData", QUICK_COMPILER);
     }
 
     private static NodePorts ports() {
@@ -90,13 +102,13 @@ final class RigNode {
         if (isRunning()) {
             return;
         }
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH);
         List<String> command = new ArrayList<>();
         command.add(launch.java().toString());
         launch.jvmArguments().ifPresent(file -> command.add("@" + file));
         launch.aotCache().ifPresent(file -> command.add("-XX:AOTCache=" + file));
         command.addAll(NodeLaunch.SILENT_CACHE);
-        command.addAll(SMALL);
+        command.addAll(launch.extraJvmArguments());
+        command.addAll(SETTINGS);
         command.add("-Dgm.node-id=" + nodeId);
         command.add("-Dgm.host=" + network.address(place));
         command.add("-Dgm.insecure=true");
@@ -115,6 +127,10 @@ final class RigNode {
 
     synchronized boolean isRunning() {
         return process != null && process.isAlive();
+    }
+
+    synchronized Optional<Long> pid() {
+        return Optional.ofNullable(process).filter(Process::isAlive).map(Process::pid);
     }
 
     synchronized boolean isPaused() {
@@ -172,11 +188,11 @@ final class RigNode {
         }
     }
 
-    private Path data() {
+    Path data() {
         return volume.resolve("data");
     }
 
-    private Path log() {
+    Path log() {
         return directory.resolve(nodeId + ".log");
     }
 

@@ -7,7 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /** A plain program that listens on a TCP port and knows nothing of groups. */
-final class Listener implements AutoCloseable {
+public final class Listener implements AutoCloseable {
     private final ServerSocket server;
 
     Listener() throws IOException {
@@ -15,7 +15,12 @@ final class Listener implements AutoCloseable {
     }
 
     Listener(int port) throws IOException {
-        server = new ServerSocket(port, 256, InetAddress.getLoopbackAddress());
+        this(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** @param port 0 for any */
+    public Listener(InetAddress host, int port) throws IOException {
+        server = new ServerSocket(port, 256, host);
         Thread.ofVirtual().name("listener").start(this::acceptAll);
     }
 
@@ -33,8 +38,8 @@ final class Listener implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    String address() {
-        return "127.0.0.1:" + server.getLocalPort();
+    public String address() {
+        return server.getInetAddress().getHostAddress() + ":" + server.getLocalPort();
     }
 
     @Override

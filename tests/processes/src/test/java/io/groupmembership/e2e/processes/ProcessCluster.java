@@ -14,25 +14,26 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Three node processes with free ports and small heaps, and what tests do to them. */
 final class ProcessCluster implements Nodes, Started.Part {
     private static final int NODES = 3;
-    private static final List<String> SMALL = List.of(
-            "-Xms32m",
-            "-Xmx192m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            // two cores run three nodes, the agents and these tests: an election must not come from that
-            "-Dgm.election-timeout=400ms",
-            "-Dgm.node-timeout=1s",
-            "-Dgm.tick=250ms");
+
+    /** Two cores run three nodes, the agents and these tests: an election must not come from that. */
+    private static final List<String> TIMES =
+            List.of("-Dgm.election-timeout=400ms", "-Dgm.node-timeout=1s", "-Dgm.tick=250ms");
+
+    private static final List<String> SMALL = Stream.concat(
+                    Stream.of("-Xms32m", "-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"), TIMES.stream())
+            .toList();
 
     private final LocalCluster local;
     private final Set<Long> paused = new HashSet<>();
@@ -63,9 +64,20 @@ final class ProcessCluster implements Nodes, Started.Part {
         return Started.add(new ProcessCluster(LocalCluster.open(directory, launch)));
     }
 
-    /** Makes a cluster whose nodes are those of another build, below its root. */
-    static ProcessCluster ofBuild(Path home, Path directory) throws IOException {
-        NodeLaunch launch = NodeLaunch.ofHome(home).with(SMALL.toArray(String[]::new));
+    /** Opens a cluster whose nodes now run as in a {@link DefaultPod}, and starts nothing. */
+    static ProcessCluster openAsPods(Path directory, String... settings) throws IOException {
+        NodeLaunch launch =
+                DefaultPod.launch().with(TIMES.toArray(String[]::new)).with(settings);
+        return Started.add(new ProcessCluster(LocalCluster.open(directory, launch)));
+    }
+
+    /**
+     * Makes a cluster whose nodes are those of an earlier release, below the root of its build. With the heap of their
+     * image, they can't hold a full store of large values.
+     */
+    static ProcessCluster ofRelease(Path home, Path directory) throws IOException {
+        NodeLaunch launch =
+                NodeLaunch.ofHome(home).with(SMALL.toArray(String[]::new)).with("-Xmx1g", NodeStrain.LOG_TRANSFERS);
         return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
@@ -184,6 +196,10 @@ final class ProcessCluster implements Nodes, Started.Part {
     void resume(String nodeId) throws IOException, InterruptedException {
         Signal.CONT.to(pid(nodeId));
         paused.remove(pid(nodeId));
+    }
+
+    Collection<Long> pids() {
+        return local.pids().values();
     }
 
     long pid(String nodeId) {

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param data the node's directory
  */
-record RaftFiles(Path data, String clusterId) {
+public record RaftFiles(Path data, String clusterId) {
     Path directory() {
         return data.resolve("raft");
     }
@@ -45,6 +45,15 @@ record RaftFiles(Path data, String clusterId) {
 
     Path openSegment() throws IOException {
         return list(group().resolve("current"), "log_inprogress_[0-9]*").getLast();
+    }
+
+    /** Whether the entry is gone from the log, so that only a snapshot has it. */
+    public boolean hasPurged(long index) throws IOException {
+        List<Path> segments = list(group().resolve("current"), "log_*");
+        return !segments.isEmpty()
+                && segments.stream()
+                        .map(file -> file.getFileName().toString().replaceAll("^\\D+(\\d+).*", "$1"))
+                        .allMatch(first -> Long.parseLong(first) > index);
     }
 
     /** The number behind the last mark. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.client.KeyValues;
+import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.NodeApi;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -31,12 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster of each earlier release is upgraded node by node, and rolled back, while members live and clients write.
+ * The cluster is old and large, and today's nodes have the memory of a default pod.
  * It needs the builds of those releases: {@code gm soak upgrade} makes them.
  */
 @ExtendWith(Started.class)
 class UpgradeSoak {
     private static final Path FIRST = Home.ofRelease("5302b4e");
     private static final Path SECOND = Home.ofRelease("378d585c");
+    private static final Path THIRD = Home.ofRelease("fcad2efe");
+
+    /** Of the store; kept members need the rest. */
+    private static final double NEARLY_FULL = 0.98;
+
     private static final String KEY = "/v1/namespaces/default/kv/upgrade";
     private static final String READY = "/q/health/ready";
     private static final int JOINS_A_STEP = 100;
@@ -60,17 +69,23 @@ class UpgradeSoak {
     /** The same three nodes, as each release or setting starts them. Each node runs in one of these at a time. */
     private final List<ProcessCluster> launches = new ArrayList<>();
 
+    /** Those of this release. */
+    private final List<ProcessCluster> ofToday = new CopyOnWriteArrayList<>();
+
     private final Nodes all =
             () -> launches.stream().flatMap(launch -> launch.apis().stream()).toList();
 
     /** What would be a load on the next test. */
     private final List<Started.Part> parts = new ArrayList<>();
 
-    /** Where kept members answer. */
+    /** Where members without an agent answer. */
     private final Listener site;
+
+    private final AgedState aged;
 
     UpgradeSoak() throws IOException {
         site = new Listener();
+        aged = new AgedState(all, site.address());
     }
 
     @AfterEach
@@ -84,8 +99,8 @@ class UpgradeSoak {
     void fromTheFirstReleaseNobodyIsRemovedAndNothingIsLostOnTheWayForwardAndBack() throws Exception {
         // given
         Path state = directory.resolve("first");
-        ProcessCluster released = launch(ProcessCluster.ofBuild(FIRST, state)).startAll();
-        ProcessCluster today = launch(ProcessCluster.open(state));
+        ProcessCluster released = startAged(FIRST, state, NEARLY_FULL);
+        ProcessCluster today = today(state);
         Group members = new Group(all, "members").withPolicy(Group.SEATED);
         List<AgentProcess> agents = List.of(
                 AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-1"),
@@ -120,6 +135,7 @@ class UpgradeSoak {
 
         // then
         assertThat(Group.incarnations(joiners.view())).hasSize(joined);
+        aged.assertAllThere();
     }
 
     /**
@@ -130,9 +146,9 @@ class UpgradeSoak {
     void fromTheSecondReleaseOldAndNewAgentsHandOverToEachOtherOnEveryMixOfNodes() throws Exception {
         // given
         Path state = directory.resolve("second");
-        ProcessCluster released = launch(ProcessCluster.ofBuild(SECOND, state)).startAll();
-        ProcessCluster held = launch(ProcessCluster.open(state, "-Dgm.max-format-level=2"));
-        ProcessCluster lifted = launch(ProcessCluster.open(state));
+        ProcessCluster released = startAged(SECOND, state, NEARLY_FULL);
+        ProcessCluster held = today(state, "-Dgm.max-format-level=2");
+        ProcessCluster lifted = today(state);
         Candidates mixed = candidates("mixed", released);
         Candidate old = mixed.join(SECOND, "old", Readers.ALL);
         Candidate current = mixed.join(Home.PATH, "current", Readers.ALL);
@@ -227,10 +243,45 @@ class UpgradeSoak {
     }
 
     @Test
+    void aFullClusterOfTheThirdReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+        // given
+        Path state = directory.resolve("third");
+        ProcessCluster released = startAged(THIRD, state, 1);
+        ProcessCluster held = today(state, "-Dgm.max-format-level=7");
+        assertStatus(507, node -> node.putBytes(KEY + "-more", new byte[1024]));
+        Candidates mixed = candidates("mixed", released);
+        mixed.join(THIRD, "old", Readers.ALL);
+        mixed.join(Home.PATH, "current", Readers.ALL);
+        mixed.divide(12);
+        Map<String, Long> before = Group.incarnations(mixed.group().view());
+        JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
+        Runnable eachLeadsInTurn = () -> {
+            mixed.handOver();
+            mixed.handOver();
+            mixed.awaitShards();
+            assertThat(mixed.newViolations()).isEmpty();
+        };
+
+        // when
+        move(released, held, joins, eachLeadsInTurn);
+        move(held, released, joins, eachLeadsInTurn);
+        move(released, held, joins, eachLeadsInTurn);
+
+        // then
+        joins.stop();
+        System.out.println("from fcad2efe to today's nodes, back, and again: " + joins);
+        joins.assertAllThereOnce(0);
+        assertThat(Group.incarnations(mixed.group().view())).isEqualTo(before);
+        assertFormatLevel(7);
+        assertStatus(507, node -> node.putBytes(KEY + "-more", new byte[1024]));
+    }
+
+    @Test
     void noMixWithOlderNodesIgnoresTheConditionOfALeadersWrite() throws Exception {
         Path state = directory.resolve("conditions");
-        ProcessCluster released = launch(ProcessCluster.ofBuild(SECOND, state)).startAll();
-        ProcessCluster today = launch(ProcessCluster.open(state));
+        ProcessCluster released =
+                launch(ProcessCluster.ofRelease(SECOND, state)).startAll();
+        ProcessCluster today = today(state);
         NodeApi first = released.apis().getFirst();
         long token = new Group(all, "jobs").withPolicy(Group.PATIENT).join(first, "a", site.address(), "tcp");
         String leader = "jobs:" + token;
@@ -254,7 +305,7 @@ class UpgradeSoak {
             released.terminate(nodeId);
             released.exitStatus(nodeId);
             today.start(nodeId);
-            awaitReady(today.api(nodeId), nodeId);
+            awaitReady(today.api(nodeId), nodeId, UNTIL_CAUGHT_UP);
         }
 
         KeyValues keys = KeyValues.ofNodes(List.of(first.base()), "default").withTimeout(Nodes.LIMIT);
@@ -277,6 +328,22 @@ class UpgradeSoak {
         return cluster;
     }
 
+    private ProcessCluster today(Path state, String... settings) throws IOException {
+        ProcessCluster cluster = launch(ProcessCluster.openAsPods(state, settings));
+        ofToday.add(cluster);
+        return cluster;
+    }
+
+    /** @param share of the store that is filled */
+    private ProcessCluster startAged(Path release, Path state, double share) throws IOException, InterruptedException {
+        ProcessCluster released =
+                launch(ProcessCluster.ofRelease(release, state)).startAll();
+        // first, so that it can be written again in a full store
+        assertStatus(201, node -> node.putText(KEY, UUID.randomUUID().toString(), "Idempotency-Key", "first"));
+        System.out.println("aged: " + aged.age(1).fill(share));
+        return released;
+    }
+
     private Candidates candidates(String group, ProcessCluster cluster) throws IOException, InterruptedException {
         Candidates candidates = Candidates.of(new Group(all, group), cluster.urls(), directory);
         parts.add(candidates);
@@ -284,7 +351,10 @@ class UpgradeSoak {
     }
 
     private JoinStream startJoins(Group joiners) {
-        JoinStream joins = new JoinStream(joiners).start();
+        JoinStream joins = new JoinStream(joiners)
+                .clients(6, Duration.ofMillis(100))
+                .answeredAt(site.address())
+                .start();
         parts.add(joins);
         joins.awaitMore(JOINS_A_STEP);
         return joins;
@@ -320,14 +390,14 @@ class UpgradeSoak {
         }
     }
 
-    private static void awaitReady(NodeApi node, String nodeId) {
+    private static void awaitReady(NodeApi node, String nodeId, Duration untilCaughtUp) {
         await(nodeId + " answers")
                 .atMost(Nodes.LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> readiness(node), data -> data.has("caughtUp"));
         long answeredNanos = System.nanoTime();
         await(nodeId + " has caught up")
-                .atMost(UNTIL_CAUGHT_UP)
+                .atMost(untilCaughtUp)
                 .until(() -> readiness(node), data -> data.path("caughtUp").asBoolean());
         System.out.println(nodeId + " caught up "
                 + Duration.ofNanos(System.nanoTime() - answeredNanos).toMillis() + " ms after its first answer");
@@ -345,28 +415,86 @@ class UpgradeSoak {
         return Objects.requireNonNullElse(node.get(READY).json().findParent("caughtUp"), MissingNode.getInstance());
     }
 
-    /** One node after the other, as a roll-out does, with a write on each mix that every node shows. */
+    /**
+     * One node after the other, in the safe order: followers first, and a node of this release leads as soon and as long
+     * as there is one, because released leaders can't send a large snapshot. The second node needs one.
+     */
     private void move(ProcessCluster from, ProcessCluster to, JoinStream joins, Runnable onEachMix) throws Exception {
-        for (String nodeId : from.runningNodeIds()) {
+        NodeStrain strain = NodeStrain.of(
+                from.nodeIds().stream().map(from::log).toList(),
+                () -> ofToday.stream().flatMap(launch -> launch.pids().stream()).toList());
+        parts.add(strain);
+        for (int step = 1; !from.runningNodeIds().isEmpty(); step++) {
+            String leader = leadByThisRelease();
+            String nodeId = from.runningNodeIds().size() == 1 ? from.otherThan() : from.otherThan(leader);
+            boolean leftBehind = step == 2;
+            int transfers = strain.transfers();
             from.terminate(nodeId);
             assertThat(from.exitStatus(nodeId)).isIn(0, 143);
             joins.awaitMore(JOINS_A_STEP);
+            if (leftBehind) {
+                outrun(leader);
+                leadByThisRelease();
+            }
             to.start(nodeId);
             try {
-                awaitReady(to.api(nodeId), nodeId);
+                awaitReady(to.api(nodeId), nodeId, leftBehind ? Nodes.LIMIT : UNTIL_CAUGHT_UP);
             } catch (ConditionTimeoutException e) {
                 for (NodeApi node : all.apis()) {
                     System.out.println(node.base() + ": " + node.get("/v1/raft").text());
                 }
                 throw e;
             }
+            if (leftBehind) {
+                assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
+            }
             joins.awaitMore(JOINS_A_STEP);
-            String value = "by " + nodeId + " after " + joins;
-            assertThat(to.api(nodeId).putText(KEY, value).status()).isIn(200, 201);
+            String value = UUID.randomUUID().toString();
+            assertStatus(200, _ -> to.api(nodeId).putText(KEY, value, "Idempotency-Key", value));
             for (NodeApi node : all.apis()) {
                 assertThat(node.get(KEY).text()).isEqualTo(value);
             }
             onEachMix.run();
         }
+        aged.assertAllThere();
+        System.out.println(strain.lastWords());
+        strain.assertMemorySufficed();
+    }
+
+    /** Moves the leadership to a node of this release, if there is one. Returns the leader. */
+    private String leadByThisRelease() {
+        ProcessCluster any = launches.getFirst();
+        List<String> upgraded = ofToday.stream()
+                .flatMap(launch -> launch.runningNodeIds().stream())
+                .toList();
+        return await("a node of this release leads")
+                .atMost(Nodes.LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            String leader = all.apis()
+                                    .getFirst()
+                                    .get("/v1/raft")
+                                    .json()
+                                    .path("leader")
+                                    .asText("");
+                            if (leader.isEmpty() || upgraded.isEmpty() || upgraded.contains(leader)) {
+                                return leader;
+                            }
+                            any.admin(leader).post("/v1/raft/leader", Map.of("nodeId", upgraded.getFirst()));
+                            return "";
+                        },
+                        leader -> !leader.isEmpty());
+    }
+
+    /** Writes until this node has purged the present end of its log. */
+    private void outrun(String nodeId) throws IOException, InterruptedException {
+        ProcessCluster any = launches.getFirst();
+        long end =
+                any.api(nodeId).get("/v1/raft").json().required("lastLogIndex").asLong();
+        await(nodeId + " purges its log").atMost(Nodes.LIMIT.multipliedBy(3)).until(() -> {
+            aged.rewrite();
+            return any.files(nodeId).hasPurged(end);
+        });
     }
 }
