@@ -1,5 +1,8 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.raft.storage.SnapshotTaker;
+import io.groupmembership.node.identity.NodeIdentity;
+import java.util.OptionalLong;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
@@ -74,9 +77,6 @@ import org.slf4j.LoggerFactory;
 public final class MembershipStateMachine extends BaseStateMachine implements TransportHooks {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipStateMachine.class);
 
-    /** The number of log entries before a failed snapshot is retried. */
-    private static final int ENTRIES_AFTER_FAILURE = 100;
-
     private final UUID clusterId;
     private final String nodeId;
     private final StateHolder holder;
@@ -84,11 +84,10 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final Events events;
     private final LongSupplier clockMillis;
     private final Snapshots storage = new Snapshots();
+    private final long logBytes;
+    private final SnapshotTaker taker;
     private final CommitUrgency urgency = new CommitUrgency(System.nanoTime());
     private volatile @Nullable RaftWrites writes;
-    private long logBytes;
-    private long bytesSinceSnapshot;
-    private long snapshotFailedAt = Long.MIN_VALUE;
 
     /** The node's reactions to Ratis' notifications. */
     interface Events {
@@ -102,9 +101,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         StateSize capacity();
 
-        /** The log has grown by {@link RaftSettings#logBytes} since the last snapshot. */
-        void snapshotWanted();
-
         /** There is a new leader, perhaps this node. */
         void leaderIs(RaftPeerId leader);
 
@@ -116,14 +112,16 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     MembershipStateMachine(
-            UUID clusterId,
-            String nodeId,
+            NodeIdentity identity,
+            long snapshotEntries,
             StateHolder holder,
             Supplier<FormatSupport> formats,
             Events events,
             LongSupplier clockMillis) {
-        this.clusterId = clusterId;
-        this.nodeId = nodeId;
+        this.clusterId = identity.clusterId();
+        this.nodeId = identity.self().nodeId();
+        this.logBytes = RaftSettings.logBytes(identity.dataDirectory());
+        this.taker = new SnapshotTaker(holder, storage, RaftSettings.untilSnapshot(snapshotEntries, nodeId), RaftSettings.untilSnapshot(logBytes, nodeId));
         this.holder = holder;
         this.formats = formats;
         this.events = events;
@@ -162,8 +160,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                         () -> {
                             super.initialize(server, groupId, newRaftStorage);
                             writes = new RaftWrites(newRaftStorage);
-                            logBytes = RaftSettings.logBytes(
-                                    newRaftStorage.getStorageDir().getRoot().toPath());
                             storage.init(newRaftStorage);
                             load(storage.getLatestSnapshot());
                         },
@@ -226,11 +222,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 : EntryCodec.decode(data.toByteArray());
         List<Result> results = holder.apply(entry, logEntry.getIndex());
         updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
-        bytesSinceSnapshot += data.size();
-        if (bytesSinceSnapshot > RaftSettings.untilSnapshot(logBytes, nodeId)) {
-            bytesSinceSnapshot = 0;
-            events.snapshotWanted();
-        }
+        taker.applied(data.size());
         // followers have no client to answer
         return CompletableFuture.completedFuture(
                 transaction.getServerRole() == RaftPeerRole.LEADER
@@ -259,67 +251,23 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
     // ---- snapshots
 
+    /**
+     * Ratis calls this after each round of entries, and when it stops. It purges the log up to the index that this
+     * returns.
+     */
     @Override
     public long takeSnapshot() throws IOException {
-        TermIndex last = getLastAppliedTermIndex();
-        if (last == null || last.getIndex() < 0) {
+        TermIndex applied = getLastAppliedTermIndex();
+        if (applied == null || applied.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        // otherwise Ratis would retry at each entry, and write the whole state each time
-        if (snapshotFailedAt > last.getIndex() - ENTRIES_AFTER_FAILURE) {
-            return RaftLog.INVALID_LOG_INDEX;
+        boolean stops = getServer().join().getLifeCycleState().isClosingOrClosed();
+        OptionalLong taken = stops ? taker.takeNow(applied) : taker.poll(applied);
+        if (taken.isPresent()) {
+            storage.allowCleanup();
+            LogPurge.keepAtMost(logBytes, division(getGroupId()), taken.getAsLong());
         }
-        holder.snapshotBegins();
-        snapshotFailedAt = last.getIndex();
-        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
-        Path unfinished = file.toPath().resolveSibling(file.getName() + ".unfinished");
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            BufferedOutputStream buffered = new BufferedOutputStream(out, 1 << 16);
-            // snapshots are taken on the thread that applies entries, so the state can't change meanwhile
-            writeState(buffered);
-            buffered.flush();
-            out.getFD().sync();
-        } catch (IOException e) {
-            Files.deleteIfExists(unfinished);
-            throw e;
-        }
-        Files.move(unfinished, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
-        MD5Hash digest = saveDigest(file);
-        // Ratis purges the log after this
-        DurableFile.sync(file.toPath().resolveSibling("."));
-        storage.expectOne();
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
-        bytesSinceSnapshot = 0;
-        snapshotFailedAt = Long.MIN_VALUE;
-        LogPurge.keepAtMost(logBytes, division(getGroupId()), last.getIndex());
-        return last.getIndex();
-    }
-
-    /**
-     * Turns any failure into an IOException. Ratis closes the division for good after other exceptions, and a full disk
-     * may be temporary.
-     */
-    private static MD5Hash saveDigest(File file) throws IOException {
-        try {
-            return MD5FileUtil.computeAndSaveMd5ForFile(file);
-        } catch (IllegalStateException e) {
-            Files.deleteIfExists(file.toPath());
-            throw new IOException("the digest of the snapshot " + file + " can't be saved", e);
-        }
-    }
-
-    private void writeState(BufferedOutputStream out) throws IOException {
-        IOException failure = holder.read(state -> {
-            try {
-                Snapshot.write(state, out);
-                return null;
-            } catch (IOException e) {
-                return e;
-            }
-        });
-        if (failure != null) {
-            throw failure;
-        }
+        return taken.orElse(RaftLog.INVALID_LOG_INDEX);
     }
 
     private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
@@ -331,6 +279,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             TermIndex last = SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file);
             holder.replace(() -> Snapshot.read(in, file.length(), clusterId), last.getIndex());
             setLastAppliedTermIndex(last);
+            taker.startsAfter(last.getIndex());
             LOG.info("loaded the snapshot at entry {} ({} KiB)", last.getIndex(), file.length() >> 10);
         } catch (CorruptDataException e) {
             throw new DamagedDataException(

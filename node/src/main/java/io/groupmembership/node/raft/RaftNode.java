@@ -79,7 +79,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
     private static final int CLOSE_SECONDS = 5;
     private static final long CATCH_UP_MILLIS = 100;
     private static final long PROVEN_MILLIS = 1_000;
@@ -209,8 +208,8 @@ public final class RaftNode implements Replica {
                 .setProperties(RaftSettings.server(identity, settings))
                 .setParameters(RaftTls.parameters(tls))
                 .setStateMachineRegistry(id -> new MembershipStateMachine(
-                        identity.clusterId(),
-                        identity.self().nodeId(),
+                        identity,
+                        settings.snapshotEntries(),
                         holder,
                         () -> reportedFormats,
                         new Events(),
@@ -349,11 +348,6 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public void snapshotWanted() {
-            takeSnapshot();
-        }
-
-        @Override
         public void told(PeerMessage message) {
             hearer.accept(message);
         }
@@ -376,23 +370,6 @@ public final class RaftNode implements Replica {
     private static Throwable root(Throwable failure) {
         Throwable cause = failure.getCause();
         return cause == null ? failure : root(cause);
-    }
-
-    private void takeSnapshot() {
-        Running now = running;
-        if (now == null) {
-            return;
-        }
-        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                ClientId.randomId(), peerId, groupId, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MILLIS, 1);
-        // Ratis completes this when the applying thread has taken the snapshot, so don't wait for it on that thread
-        scheduler.execute(() -> {
-            var _ = now.server.snapshotManagementAsync(request).whenComplete((reply, failure) -> {
-                if (failure != null || !reply.isSuccess()) {
-                    LOG.warn("the snapshot failed: {}", failure == null ? reply : failure.toString());
-                }
-            });
-        });
     }
 
     /** Transfers leadership to another node if this one leads, and stops. Waiting requests are refused. */

@@ -43,9 +43,7 @@ final class RaftSettings {
         ports(properties, identity.bind(), identity.self());
         timing(properties, settings);
         log(properties);
-        snapshots(
-                properties,
-                untilSnapshot(settings.snapshotEntries(), identity.self().nodeId()));
+        snapshots(properties);
         // the default is in the temporary directory
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage(identity).toFile()));
         return properties;
@@ -108,8 +106,8 @@ final class RaftSettings {
     }
 
     /**
-     * How much the log grows until this node takes a snapshot. Snapshots are taken on the thread that applies entries,
-     * so the node's lease is not renewed meanwhile. If all nodes took one at the same entry, the members of all nodes
+     * How much the log grows until this node takes a snapshot. A node applies no entries while it copies its state,
+     * so its lease is not renewed meanwhile. If all nodes took one at the same entry, the members of all nodes
      * could be fenced together. Nodes whose names end in consecutive numbers are a twentieth apart.
      */
     static long untilSnapshot(long atLeast, String nodeId) {
@@ -126,10 +124,10 @@ final class RaftSettings {
     }
 
     /** Purges the log after snapshots, which is off by default. */
-    private static void snapshots(RaftProperties properties, long entries) {
+    private static void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, entries);
-        RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
+        // so Ratis asks after each round of entries, and SnapshotTaker decides
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         // with its header, a part of the default size is larger than older nodes accept. On a slow link, a large part
         // also looks like silence

@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft.storage;
 
+import java.security.MessageDigest;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.DurableFile;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,17 +49,38 @@ record SnapshotFile(Path file, long term, long index) {
 
     /** Writes a snapshot while Raft does not run; durable when this returns. */
     static void write(Path directory, long term, long index, MembershipState state) throws IOException {
-        Path file = directory.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, index));
-        Path draft = file.resolveSibling(file.getFileName() + ".unfinished");
-        try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
-            BufferedOutputStream buffered = new BufferedOutputStream(out, 1 << 16);
-            Snapshot.write(state, buffered);
-            buffered.flush();
-            out.getFD().sync();
+        SnapshotFile snapshot = new SnapshotFile(directory.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, index)), term, index);
+        snapshot.writeDraft(state);
+        var _ = snapshot.finishDraft();
+    }
+
+    private Path draft() {
+        return file.resolveSibling(file.getFileName() + ".unfinished");
+    }
+
+    /** Does not wait for the disk. */
+    void writeDraft(MembershipState state) throws IOException {
+        try (FileOutputStream out = new FileOutputStream(draft().toFile())) {
+            Snapshot.write(state, out);
+        } catch (IOException e) {
+            Files.deleteIfExists(draft());
+            throw e;
         }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        DurableFile.sync(directory);
+    }
+
+    /** Makes the draft a durable snapshot, or deletes it. Returns its digest. */
+    MD5Hash finishDraft() throws IOException {
+        try {
+            DurableFile.sync(draft());
+            MD5Hash digest = digestOf(draft());
+            // first, because Ratis takes a snapshot without a digest for unfinished, and deletes a digest without one
+            MD5FileUtil.saveMD5File(file.toFile(), digest);
+            Files.move(draft(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.sync(file.resolveSibling("."));
+            return digest;
+        } finally {
+            Files.deleteIfExists(draft());
+        }
     }
 
     /** Deletes the leftovers of a process that died while it wrote a snapshot. */
@@ -93,10 +114,22 @@ record SnapshotFile(Path file, long term, long index) {
 
     /** Rewrites the MD5 if it is missing or wrong. Call it only if the snapshot's own checksum is right. */
     void mendDigest() throws IOException {
-        MD5Hash sum = MD5FileUtil.computeMd5ForFile(file.toFile());
+        MD5Hash sum = digestOf(file);
         if (!sum.equals(storedDigest())) {
             MD5FileUtil.saveMD5File(file.toFile(), sum);
         }
+    }
+
+    /** Ratis's own method maps the file, which keeps it on the disk after its deletion until a garbage collection. */
+    private static MD5Hash digestOf(Path file) throws IOException {
+        MessageDigest md5 = MD5FileUtil.newMD5();
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] buffer = new byte[1 << 16];
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                md5.update(buffer, 0, read);
+            }
+        }
+        return MD5Hash.newInstance(md5.digest());
     }
 
     private @Nullable MD5Hash storedDigest() {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Snapshots extends SimpleStateMachineStorage {
     private volatile boolean empty;
+    private boolean cleanupDue;
 
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -20,9 +21,19 @@ public final class Snapshots extends SimpleStateMachineStorage {
         empty = super.getLatestSnapshot() == null;
     }
 
-    /** Call this before a snapshot is taken or installed. */
+    /** Call this before a snapshot is installed. */
     public void expectOne() {
         empty = false;
+    }
+
+    void add(SingleFileSnapshotInfo taken) {
+        updateLatestSnapshot(taken);
+        empty = false;
+    }
+
+    /** Lets the next cleanup run. Call it on the thread that applies entries, while no snapshot is being written. */
+    public void allowCleanup() {
+        cleanupDue = true;
     }
 
     @Override
@@ -30,10 +41,11 @@ public final class Snapshots extends SimpleStateMachineStorage {
         return empty ? null : super.getLatestSnapshot();
     }
 
-    /** Ratis calls this for each entry while a snapshot is overdue. */
+    /** Ratis calls this after each round of entries. */
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        if (!empty) {
+        if (cleanupDue) {
+            cleanupDue = false;
             super.cleanupOldSnapshots(policy);
         }
     }
