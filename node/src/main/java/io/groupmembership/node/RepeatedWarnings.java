@@ -21,7 +21,8 @@ public final class RepeatedWarnings implements Filter {
             "org\\.apache\\.ratis\\.(grpc\\.server\\.GrpcLogAppender|thirdparty\\.io\\.grpc\\.netty\\..*)");
 
     /** A follower is slightly behind, a leader steps down, or the line repeats the previous one. */
-    private static final Pattern ROUTINE = Pattern.compile("INCONSISTENCY|is interrupted|Follower failed \\(request|\\(Repeated \\d+ times");
+    private static final Pattern ROUTINE =
+            Pattern.compile("INCONSISTENCY|is interrupted|Follower failed \\(request|\\(Repeated \\d+ times");
 
     /** Counters and indexes, but not the digits of a name such as node-2. */
     private static final Pattern FIGURES = Pattern.compile("(?<![-\\w])\\d+|request=.*");

@@ -1,8 +1,5 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.node.raft.storage.SnapshotTaker;
-import io.groupmembership.node.identity.NodeIdentity;
-import java.util.OptionalLong;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
@@ -13,7 +10,7 @@ import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.membership.wire.CorruptDataException;
-import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.ratis.AgreedConfiguration;
 import io.groupmembership.node.raft.ratis.CommitUrgency;
 import io.groupmembership.node.raft.ratis.LogPurge;
@@ -22,25 +19,21 @@ import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
 import io.groupmembership.node.raft.storage.RaftVolume;
 import io.groupmembership.node.raft.storage.RaftWrites;
+import io.groupmembership.node.raft.storage.SnapshotTaker;
 import io.groupmembership.node.raft.storage.Snapshots;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -53,7 +46,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -62,7 +54,6 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +112,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         this.clusterId = identity.clusterId();
         this.nodeId = identity.self().nodeId();
         this.logBytes = RaftSettings.logBytes(identity.dataDirectory());
-        this.taker = new SnapshotTaker(holder, storage, RaftSettings.untilSnapshot(snapshotEntries, nodeId), RaftSettings.untilSnapshot(logBytes, nodeId));
+        this.taker = new SnapshotTaker(
+                holder,
+                storage,
+                RaftSettings.untilSnapshot(snapshotEntries, nodeId),
+                RaftSettings.untilSnapshot(logBytes, nodeId));
         this.holder = holder;
         this.formats = formats;
         this.events = events;

@@ -9,6 +9,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
@@ -54,13 +55,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.retry.RetryPolicies;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -434,6 +433,22 @@ public final class RaftNode implements Replica {
         return now == null
                 ? notStarted()
                 : new OtherReleases(now.division, now.questions).ask(PeerNames.peer(peer), limit);
+    }
+
+    /** Why a peer that is not in the configuration yet has no room for the state; empty if it has, or does not say. */
+    public CompletableFuture<Optional<String>> lackOfRoom(RaftState.Peer peer, Duration limit) {
+        Running now = running;
+        RaftPeer asked = PeerNames.peer(peer);
+        return now == null
+                ? notStarted()
+                : now.questions
+                        .ask(asked, limit)
+                        .thenApply(LogPosition::capacity)
+                        .exceptionally(_ -> Optional.empty())
+                        .thenApplyAsync(
+                                capacity -> capacity.flatMap(
+                                        room -> budget.refusalOf(PeerNames.nodeId(asked.getId()), room)),
+                                scheduler);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.StateListener;
@@ -327,7 +328,8 @@ class RaftNodeTest {
                 results.add(alone.submit(join("member-" + i)));
             }
             long overloaded = results.stream()
-                    .filter(result -> result.handle((r, failure) -> failure instanceof OverloadedException)
+                    .filter(result -> result.handle((r, failure) ->
+                                    failure != null && BatchSender.causeOf(failure) instanceof OverloadedException)
                             .getNow(false))
                     .count();
             assertThat(overloaded).isGreaterThanOrEqualTo(room);

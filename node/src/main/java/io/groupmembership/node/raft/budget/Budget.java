@@ -90,6 +90,26 @@ public final class Budget implements GroupCommit.Admission {
         return holder.read(state -> new StateMeter(state, nodes).size());
     }
 
+    /**
+     * Why a new node has no room for the state. One that is about as large as the others always has: a cluster above its
+     * budget must still be able to replace a node.
+     */
+    public Optional<String> refusalOf(String newNodeId, StateSize capacity) {
+        return lack(newNodeId, capacity, StateSize::memoryBytes, "heap")
+                .or(() -> lack(newNodeId, capacity, StateSize::diskBytes, "volume"));
+    }
+
+    private Optional<String> lack(
+            String newNodeId, StateSize capacity, ToLongFunction<StateSize> bytes, String resource) {
+        long needed = bytes.applyAsLong(size());
+        long room = bytes.applyAsLong(capacity);
+        return room >= Math.min(needed, least(bytes) / 10 * 9)
+                ? Optional.empty()
+                : Optional.of("the " + resource + " of " + newNodeId + " has room for " + (room >> 20)
+                        + " MiB of state, but the cluster has " + (needed >> 20) + " MiB: give it a larger "
+                        + resource);
+    }
+
     /** How full each limit was at the last {@link #measureLimits}. Never waits for the state. */
     public List<Limit> limits() {
         return limits;

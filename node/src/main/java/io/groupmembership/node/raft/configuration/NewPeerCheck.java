@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks on the leader that new peers can take part. Once admitted, a peer that can't apply the log would count towards
+ * Checks on the leader that new peers can take part. Once admitted, a peer that can't apply the log or hold the state would count towards
  * the majority, and exit.
  */
 record NewPeerCheck(RaftNode raft) {
@@ -36,6 +36,11 @@ record NewPeerCheck(RaftNode raft) {
             return;
         }
         List<NewPeer> answers = peers.stream().map(this::ask).toList();
+        for (RaftState.Peer peer : peers) {
+            raft.lackOfRoom(peer, START_LIMIT).join().ifPresent(lack -> {
+                throw new RefusedException(lack);
+            });
+        }
         // first, so that a refusal need not wait for the hold
         answers.forEach(this::check);
         raft.holdLevelAt(answers.stream()

@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft.storage;
 
-import java.security.MessageDigest;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.membership.wire.CorruptDataException;
@@ -13,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +49,8 @@ record SnapshotFile(Path file, long term, long index) {
 
     /** Writes a snapshot while Raft does not run; durable when this returns. */
     static void write(Path directory, long term, long index, MembershipState state) throws IOException {
-        SnapshotFile snapshot = new SnapshotFile(directory.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, index)), term, index);
+        SnapshotFile snapshot = new SnapshotFile(
+                directory.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, index)), term, index);
         snapshot.writeDraft(state);
         var _ = snapshot.finishDraft();
     }

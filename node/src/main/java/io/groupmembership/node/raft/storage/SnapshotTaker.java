@@ -87,7 +87,9 @@ public final class SnapshotTaker {
         startsAfter(applied.getIndex());
         holder.snapshotBegins();
         SnapshotFile snapshot = new SnapshotFile(
-                storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath(), applied.getTerm(), applied.getIndex());
+                storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath(),
+                applied.getTerm(),
+                applied.getIndex());
         finishing = holder.read(state -> {
                     try {
                         snapshot.writeDraft(state);
@@ -96,7 +98,8 @@ public final class SnapshotTaker {
                         return CompletableFuture.<SnapshotFile>failedFuture(e);
                     }
                 })
-                .thenApplyAsync(this::finish, Thread.ofPlatform().name("snapshot").daemon()::start)
+                .thenApplyAsync(
+                        this::finish, Thread.ofPlatform().name("snapshot").daemon()::start)
                 .exceptionally(failure -> {
                     LOG.error("could not take the snapshot {}: {}", snapshot.file(), failure.getMessage());
                     return OptionalLong.empty();

@@ -134,6 +134,22 @@ class BudgetTest {
     }
 
     @Test
+    void aNewNodeNeedsRoomForTheStateOrAsMuchAsTheOthers() {
+        IntStream.range(0, 30).forEach(key -> apply(put(key)));
+        assertThat(budget.refusalOf("node-4", new StateSize(3 * MIB, 3 * MIB))).isEmpty();
+        assertThat(budget.refusalOf("node-4", new StateSize(MIB, 3 * MIB)))
+                .hasValue(
+                        "the heap of node-4 has room for 1 MiB of state, but the cluster has 2 MiB: give it a larger heap");
+        assertThat(budget.refusalOf("node-4", new StateSize(3 * MIB, MIB)))
+                .get()
+                .asString()
+                .contains("volume");
+
+        IntStream.range(0, 100).forEach(key -> apply(put(key)));
+        assertThat(budget.refusalOf("node-4", budget.ownCapacity())).isEmpty();
+    }
+
+    @Test
     void theBudgetGrowsWithTheResources() {
         assertThat(Capacity.of(384 * MIB, 960 * MIB)).isEqualTo(new StateSize(192 * MIB, 160 * MIB));
         assertThat(Capacity.of(1_024 * MIB, 1_920 * MIB)).isEqualTo(new StateSize(512 * MIB, 320 * MIB));
