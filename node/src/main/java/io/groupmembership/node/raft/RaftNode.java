@@ -455,9 +455,12 @@ public final class RaftNode implements Replica {
      * Keeps the format level from rising above that of a new peer, until {@link #releaseLevel}. The other nodes don't
      * know that peer yet, but they ask this one.
      *
-     * @return completes once the state has every rise that this node has allowed before
+     * @return completes once the state has every rise above that level that this node has allowed before
      */
     public CompletableFuture<Void> holdLevelAt(int level) {
+        if (level >= formats.known()) {
+            return CompletableFuture.completedFuture(null);
+        }
         Running now = running;
         if (now == null
                 || formats.highestAllowed()

@@ -5,6 +5,7 @@ import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.ratis.PositionService;
 import io.groupmembership.protocol.api.RaftState;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ final class StuckPeer implements AutoCloseable {
 
     StuckPeer(FormatSupport formats) throws IOException {
         byte[] position = new LogPosition(List.of(), 0, LogPosition.NOT_LEADING, formats, Optional.empty()).encode();
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder(PositionService.POSITIONS.getServiceName())
                         .addMethod(
                                 PositionService.POSITIONS,
