@@ -9,11 +9,9 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.file.AsyncFile;
-import io.vertx.core.file.OpenOptions;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -21,6 +19,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +45,8 @@ final class BackupRoute {
 
     /** Before the resources, but after {@code RequestGate}. */
     private static final int BEFORE_RESOURCES = 900;
+
+    private static final int PART_BYTES = 64 * 1024;
 
     private final Replica replica;
     private final NodeIdentity identity;
@@ -77,27 +78,43 @@ final class BackupRoute {
             ProblemResponses.send(http, Problems.overloaded("another backup is being sent: try again later"));
             return;
         }
-        Vertx vertx = http.vertx();
-        Future.fromCompletionStage(replica.barrier(), vertx.getOrCreateContext())
-                .compose(_ -> vertx.executeBlocking(this::write))
-                .compose(header -> send(http, header))
-                .onComplete(done -> {
-                    vertx.executeBlocking(() -> {
-                                deleteLeftover();
-                                return true;
-                            })
-                            .onComplete(_ -> busy.set(false));
-                    if (done.failed()) {
-                        refuse(http, done.cause());
-                    }
-                });
+        Context context = http.vertx().getOrCreateContext();
+        Thread.ofPlatform().daemon().name("gm-backup").start(() -> {
+            Future<Buffer> last = send(http.response());
+            context.runOnContext(_ -> last.onSuccess(http.response()::end)
+                    .onFailure(failure -> ProblemResponses.send(http, failure)));
+        });
     }
 
-    private static void refuse(RoutingContext http, Throwable failure) {
-        if (http.response().headWritten()) {
-            http.response().reset();
-        } else {
-            ProblemResponses.send(http, failure);
+    /** Leaves the last part to the caller: a client that has it may ask for the next backup at once. */
+    private Future<Buffer> send(HttpServerResponse response) {
+        try {
+            return Future.succeededFuture(sendAllButTheEnd(response));
+        } catch (IOException | RuntimeException e) {
+            return Future.failedFuture(e);
+        } finally {
+            busy.set(false);
+        }
+    }
+
+    /** Holds one part in memory at a time. The file is gone when this ends, however it does. */
+    private Buffer sendAllButTheEnd(HttpServerResponse response) throws IOException {
+        replica.barrier().join();
+        try {
+            BackupHeader header = write();
+            Buffer part = Buffer.buffer(BackupFrame.head(StrictJson.write(header)));
+            try (InputStream in = Files.newInputStream(file)) {
+                response.putHeader("Content-Type", "application/octet-stream")
+                        .putHeader("Content-Length", String.valueOf(part.length() + header.snapshotBytes()));
+                for (byte[] next = in.readNBytes(PART_BYTES); next.length > 0; next = in.readNBytes(PART_BYTES)) {
+                    // the idle timeout of the connection limits this wait
+                    response.write(part).toCompletionStage().toCompletableFuture().join();
+                    part = Buffer.buffer(next);
+                }
+            }
+            return part;
+        } finally {
+            deleteLeftover();
         }
     }
 
@@ -151,22 +168,5 @@ final class BackupRoute {
                 state.memberCount(),
                 state.keyCount(),
                 failure);
-    }
-
-    private Future<?> send(RoutingContext http, BackupHeader header) {
-        byte[] head = BackupFrame.head(StrictJson.write(header));
-        HttpServerResponse response = http.response();
-        response.putHeader("Content-Type", "application/octet-stream")
-                .putHeader("Content-Length", String.valueOf(head.length + header.snapshotBytes()));
-        return http.vertx()
-                .fileSystem()
-                .open(
-                        file.toString(),
-                        new OpenOptions().setRead(true).setWrite(false).setCreate(false))
-                .compose(content -> send(response, head, content));
-    }
-
-    private static Future<?> send(HttpServerResponse response, byte[] head, AsyncFile content) {
-        return response.write(Buffer.buffer(head)).compose(_ -> content.pipeTo(response));
     }
 }

@@ -2,6 +2,7 @@ package io.groupmembership.node.admin;
 
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasSize;
 
@@ -12,11 +13,13 @@ import io.groupmembership.node.api.InMemoryReplica;
 import io.groupmembership.node.api.OwnDirectory;
 import io.groupmembership.node.api.RawHttp;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import io.restassured.RestAssured;
 import io.restassured.response.ValidatableResponse;
 import io.restassured.specification.RequestSpecification;
 import jakarta.inject.Inject;
@@ -24,10 +27,17 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +76,43 @@ class AdminApiTest {
         assertThat(Snapshot.verify(new ByteArrayInputStream(bytes), bytes.length))
                 .isEqualTo(UUID.fromString(header.clusterId()));
         admin().post("/v1/backup").then().statusCode(405).header("Allow", equalTo("GET"));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aBackupLeavesNoOpenFileWhetherItIsFinishedOrAborted() throws IOException {
+        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+        // more than the sockets take
+        List<String> keys = IntStream.range(0, 16).mapToObj(i -> "/v1/namespaces/backup/kv/" + i).toList();
+        keys.forEach(key -> given().body(new byte[Limits.VALUE_BYTES]).put(key).then().statusCode(201));
+
+        for (int port : List.of(InMemoryNode.adminPort(), RestAssured.port)) {
+            given().port(port).get("/v1/backup").then().statusCode(200);
+            assertThat(openBackups()).isZero();
+
+            try (Socket stalled = RawHttp.send(port, "GET /v1/backup HTTP/1.1")) {
+                assertThat(RawHttp.status(stalled)).isEqualTo(200);
+                admin().get("/v1/backup").then().statusCode(429);
+                assertThat(openBackups()).isOne();
+            }
+            await().until(() -> admin().get("/v1/backup").statusCode() == 200);
+            assertThat(openBackups()).isZero();
+        }
+        keys.forEach(key -> given().delete(key));
+    }
+
+    private static long openBackups() throws IOException {
+        long open = 0;
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    open += Files.readSymbolicLink(descriptor).toString().contains(BackupRoute.FILE_NAME) ? 1 : 0;
+                } catch (NoSuchFileException e) {
+                    // closed meanwhile
+                }
+            }
+        }
+        return open;
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.groupmembership.node.api;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,6 +30,24 @@ public final class RawHttp {
             }
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    /** Sends the head of a request, and reads nothing. The socket takes few bytes, and closing it resets it. */
+    public static Socket send(int port, String head) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.setSoLinger(true, 0);
+        socket.setSoTimeout(60_000);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        String request = head.strip().replace("\n", "\r\n") + "\r\nHost: test\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+        return socket;
+    }
+
+    /** Reads the beginning of an answer; 0 if the connection ends before it. */
+    public static int status(Socket socket) throws IOException {
+        String line = new String(socket.getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1);
+        return line.isEmpty() ? 0 : Integer.parseInt(line.substring(9));
     }
 
     public static String exchange(int port, String head) throws IOException {
