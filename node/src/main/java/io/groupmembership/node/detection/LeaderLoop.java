@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -308,6 +309,9 @@ public final class LeaderLoop implements AutoCloseable {
         List<Command> due = raft.read(state -> now.votes().due(state, clock.getAsLong()));
         if (!due.isEmpty()) {
             ending = CompletableFuture.allOf(due.stream()
+                    .flatMap(command -> command instanceof Command.Remove(List<Command.Target> targets)
+                            ? explained(targets).stream()
+                            : Stream.of(command))
                     .map(command -> raft.submitInTerm(now.term(), command))
                     .toArray(CompletableFuture[]::new));
             // the reports for the next step may arrive first
@@ -332,12 +336,15 @@ public final class LeaderLoop implements AutoCloseable {
 
     private void remove(RemovalBatcher cut) {
         if (removing.isDone()) {
-            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong())).stream()
-                    .map(explainer)
-                    .toList();
+            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong()));
             removing = CompletableFuture.allOf(
-                    RemoveCommands.of(due).stream().map(this::remove).toArray(CompletableFuture[]::new));
+                    explained(due).stream().map(this::remove).toArray(CompletableFuture[]::new));
         }
+    }
+
+    /** Packs the removals after their causes are added, because those take room too. */
+    private List<Command.Remove> explained(List<Command.Target> targets) {
+        return RemoveCommands.of(targets.stream().map(explainer).toList());
     }
 
     /** If a removal is lost, its members are suspected again. */

@@ -21,7 +21,9 @@ import io.groupmembership.node.monitor.MonitorStats;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.lease.Drift;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -157,6 +160,39 @@ class DetectionOnThreeNodesTest {
         await().atMost(TestCluster.PATIENCE).until(() -> view().members().size() == 1);
         assertThat(view().view()).isEqualTo(2);
         assertThat(view().members()).extracting(Member::memberId).containsExactly("c");
+    }
+
+    @Test
+    void theRemovalOfAMemberWithThreeSeatsHasTheCauseThatTheLeaderKnows() {
+        untilAllAreLive();
+        Evidence.Probe cause = new Evidence.Probe("node-1", "pod", "its pod was deleted");
+        nodes.values().forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Target(
+                target.group(),
+                target.memberId(),
+                target.incarnation(),
+                target.assignmentEpoch(),
+                target.reason(),
+                new Evidence(-1, List.of(cause), Map.of()))));
+        RaftNode raft = cluster.node(cluster.leader());
+        UUID instance = AgentInstance.of(Machine.UNKNOWN, UUID.randomUUID());
+        MemberSpec agent = MemberSpec.of("a", "h:1", HeartbeatMode.UDP, "h:1", Optional.of(instance), Map.of());
+        for (Command command : List.of(
+                new Command.PutPolicy(GROUP, new GroupPolicy(1_000, 3, 100, GroupPolicy.Seats.THREE)),
+                new Command.Join(GROUP, List.of(new Command.Joiner(agent, OptionalLong.empty()))),
+                new Command.Revoke(GROUP, "a", OptionalLong.empty()))) {
+            raft.submit(new Request(Optional.empty(), command)).join();
+        }
+        Command.Target target = target("a");
+
+        await().atMost(TestCluster.PATIENCE).until(() -> {
+            node("node-1").talk.seats(Member.THREE_SEATS.stream()
+                    .map(seat -> new PeerMessage.SeatReport(seat, PeerMessage.SeatState.EXPIRED, target))
+                    .toList());
+            return raft.read(state -> state.removal(GROUP, "a")).isPresent();
+        });
+
+        assertThat(raft.read(state -> state.removal(GROUP, "a")).orElseThrow().evidence().probes())
+                .containsExactly(cause);
     }
 
     @Test
