@@ -10,15 +10,26 @@ import java.util.Map;
  * @param template segments; a name in braces stands for one segment, or for one or more if it ends with a star, as only
  *     the last may
  * @param nameOf the path parameters that form the name, joined by slashes
+ * @param watchable whether {@code GET} with {@code watch=true} is a stream that needs the verb watch
  */
 public record Operation(
-        String method, List<String> template, String verb, String resource, List<String> nameOf, boolean open) {
+        String method,
+        List<String> template,
+        String verb,
+        String resource,
+        List<String> nameOf,
+        boolean open,
+        boolean watchable) {
     static Operation of(String method, String path, String verb, String resource, String... nameOf) {
-        return new Operation(method, segments(path), verb, resource, List.of(nameOf), false);
+        return new Operation(method, segments(path), verb, resource, List.of(nameOf), false, false);
     }
 
     static Operation open(String method, String path) {
-        return new Operation(method, segments(path), "", "", List.of(), true);
+        return new Operation(method, segments(path), "", "", List.of(), true, false);
+    }
+
+    static Operation getOrWatch(String path, String resource, String... nameOf) {
+        return new Operation("GET", segments(path), "get", resource, List.of(nameOf), false, true);
     }
 
     static List<String> segments(String path) {
@@ -38,7 +49,7 @@ public record Operation(
                         .map(parameter -> parameters.getOrDefault(parameter, ""))
                         .toList());
         return new Attributes(
-                watch && resource.equals("groups") ? "watch" : verb,
+                watch && watchable ? "watch" : verb,
                 resource,
                 parameters.getOrDefault("namespace", ""),
                 name);

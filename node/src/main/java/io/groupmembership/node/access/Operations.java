@@ -38,7 +38,7 @@ public final class Operations {
             Operation.of("GET", "/v1/backup", "get", "backups"),
             Operation.of("GET", "/v1/nodes", "list", "nodes"),
             Operation.of("GET", "/v1/nodes/{nodeId}/members", "list", "members"),
-            Operation.of("GET", GROUP, "get", "groups", "group"),
+            Operation.getOrWatch(GROUP, "groups", "group"),
             Operation.of("DELETE", GROUP, "delete", "groups", "group"),
             Operation.of("GET", GROUP + "/prometheus", "get", "groups", "group"),
             Operation.of("GET", GROUP + "/policy", "get", "policies", "group"),

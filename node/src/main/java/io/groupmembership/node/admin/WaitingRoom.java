@@ -3,7 +3,9 @@ package io.groupmembership.node.admin;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
+import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.admin.AdminRoutes.FormRequests;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
@@ -21,8 +23,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -119,6 +124,7 @@ public final class WaitingRoom implements AutoCloseable {
             backup.beforeForming(wanted.orElseThrow(), self);
             Volume now = volume.form(wanted.orElseThrow(), dataDirectory);
             backup.afterForming();
+            audit(exchange, "create", "formations");
             answer(exchange, 200, before);
             return Optional.of(now);
         } catch (ProblemException e) {
@@ -138,12 +144,28 @@ public final class WaitingRoom implements AutoCloseable {
                 throw Problems.invalidParameter("recoveryEpoch", "is required, and must be a number");
             }
             backup.receive(exchange.getRequestBody(), Long.parseLong(query.group(1)));
+            audit(exchange, "update", "backups");
             answer(exchange, 200, StrictJson.write(state()));
         } catch (ProblemException e) {
             refuse(exchange, e);
         } catch (IOException e) {
             refuse(exchange, Problems.unavailable("the backup can't be stored: " + e.getMessage()));
         }
+    }
+
+    /** The log is not set up yet, so the line goes to standard output. */
+    private static void audit(HttpExchange exchange, String verb, String resource) throws IOException {
+        String caller = exchange instanceof HttpsExchange tls
+                ? tls.getSSLSession().getPeerPrincipal().getName()
+                : Caller.ANONYMOUS.user();
+        Map<String, String> line = new TreeMap<>(Map.of(
+                "time", Instant.now().toString(),
+                "caller", caller,
+                "verb", verb,
+                "resource", resource,
+                "decision", "allow",
+                "remote", exchange.getRemoteAddress().getAddress().getHostAddress()));
+        System.out.println("gm-node: audit " + new String(StrictJson.write(line), StandardCharsets.UTF_8));
     }
 
     private RaftState state() throws IOException {

@@ -230,7 +230,9 @@ public class AccessGuard {
     }
 
     private static Attributes attributes(RoutingContext http, Operations.Match match) {
-        return match.operation().attributes(match.parameters(), isTrue(http, "watch"));
+        // HEAD is never a stream
+        boolean watch = http.request().method().equals(HttpMethod.GET) && isTrue(http, "watch");
+        return match.operation().attributes(match.parameters(), watch);
     }
 
     private static boolean isTrue(RoutingContext http, String parameter) {

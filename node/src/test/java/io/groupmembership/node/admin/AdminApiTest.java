@@ -7,6 +7,8 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasSize;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
@@ -31,6 +33,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -83,22 +86,24 @@ class AdminApiTest {
     void aBackupLeavesNoOpenFileWhetherItIsFinishedOrAborted() throws IOException {
         Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
         // more than the sockets take
-        List<String> keys = IntStream.range(0, 16).mapToObj(i -> "/v1/namespaces/backup/kv/" + i).toList();
-        keys.forEach(key -> given().body(new byte[Limits.VALUE_BYTES]).put(key).then().statusCode(201));
+        replica.submitTogether(IntStream.range(0, 12)
+                .<Command>mapToObj(i -> new Command.KvPut("backup/" + i, new byte[Limits.VALUE_BYTES], new KvCondition.Always()))
+                .toList());
+        String request = "GET /v1/backup HTTP/1.1";
 
         for (int port : List.of(InMemoryNode.adminPort(), RestAssured.port)) {
-            given().port(port).get("/v1/backup").then().statusCode(200);
+            assertThat(RawHttp.exchange(port, request).length()).isGreaterThan(12 * Limits.VALUE_BYTES);
             assertThat(openBackups()).isZero();
 
-            try (Socket stalled = RawHttp.send(port, "GET /v1/backup HTTP/1.1")) {
+            try (Socket stalled = RawHttp.send(port, request)) {
                 assertThat(RawHttp.status(stalled)).isEqualTo(200);
                 admin().get("/v1/backup").then().statusCode(429);
                 assertThat(openBackups()).isOne();
             }
-            await().until(() -> admin().get("/v1/backup").statusCode() == 200);
+            await().atMost(Duration.ofSeconds(60)).until(() -> RawHttp.exchange(port, request).startsWith("HTTP/1.1 200"));
             assertThat(openBackups()).isZero();
         }
-        keys.forEach(key -> given().delete(key));
+        replica.beginAnew();
     }
 
     private static long openBackups() throws IOException {

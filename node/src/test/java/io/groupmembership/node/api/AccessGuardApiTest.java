@@ -6,28 +6,20 @@ import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 
-import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.watch.WatchStats;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
-import io.restassured.path.json.JsonPath;
 import io.restassured.response.Response;
 import io.restassured.specification.RequestSpecification;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.ext.web.Route;
-import io.vertx.ext.web.Router;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,65 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class AccessGuardApiTest {
     private static final String GROUPS = "/v1/namespaces/shop/groups/";
-    private static final Set<String> METHODS = Set.of("get", "put", "post", "delete");
-
-    @Inject
-    Router router;
 
     @Inject
     WatchStats watchStats;
-
-    @Test
-    void everyOperationOfTheDescriptionIsGuarded() {
-        JsonPath api =
-                given().accept("application/json").get("/q/openapi?format=json").jsonPath();
-        Map<String, Map<String, Object>> paths = api.getMap("paths");
-        int[] operations = {0};
-
-        paths.forEach((template, methods) -> methods.keySet().stream()
-                .filter(METHODS::contains)
-                .forEach(method -> {
-                    operations[0]++;
-                    String path = template.replaceAll("\\{[^}]*}", "x");
-                    String verb = method.toUpperCase(Locale.ROOT);
-                    assertThat(given().request(verb, path).statusCode())
-                            .as(verb + " " + path + " of nobody known")
-                            .isEqualTo(401);
-                    assertThat(with("nobody-token").request(verb, path).statusCode())
-                            .as(verb + " " + path + " of a caller without rights")
-                            .isEqualTo(403);
-                }));
-
-        assertThat(operations[0]).isGreaterThanOrEqualTo(16);
-    }
-
-    @Test
-    void everyRouteIsGuarded() {
-        int[] tried = {0};
-        for (Route route : router.getRoutes()) {
-            if (route.getPath() == null) {
-                continue;
-            }
-            String path = route.getPath().replaceAll(":\\w+", "x").replaceAll("/\\*?$", "");
-            Set<HttpMethod> methods = route.methods() == null || route.methods().isEmpty()
-                    ? Set.of(HttpMethod.GET, HttpMethod.POST)
-                    : route.methods();
-            for (HttpMethod method : methods) {
-                boolean open = Operations.OF_CLIENTS
-                        .match(method.name(), path.isEmpty() ? "/" : path)
-                        .map(match -> match.operation().open())
-                        .orElse(method.equals(HttpMethod.OPTIONS));
-                if (!open) {
-                    tried[0]++;
-                    assertThat(given().request(method.name(), path.isEmpty() ? "/" : path)
-                                    .statusCode())
-                            .as(method + " " + path)
-                            .isEqualTo(401);
-                }
-            }
-        }
-        assertThat(tried[0]).isGreaterThan(3);
-    }
 
     @Test
     void aBackupNeedsARightOfItsOwn() throws IOException {

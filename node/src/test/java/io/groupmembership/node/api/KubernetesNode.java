@@ -40,6 +40,8 @@ public final class KubernetesNode extends InMemoryNode {
     public Map<String, String> getConfigOverrides() {
         Map<String, String> overrides = new HashMap<>(super.getConfigOverrides());
         overrides.put("gm.access", "kubernetes");
+        overrides.put("gm.caller-rate", "1000000");
+        overrides.put("gm.address-rate", "1000000");
         overrides.put("gm.probe-networks", "10.0.0.0/8");
         return overrides;
     }

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Answers TokenReview, SubjectAccessReview and GET of a pod as an API server does, over HTTPS. A token is
- * {@code x.NAME.x}; user ci may everything in namespace shop. A pod that is PUT is kept; the token of pod {@code run-a} is
+ * {@code x.NAME.x}; {@link #USERS} has the rights. A pod that is PUT is kept; the token of pod {@code run-a} is
  * {@code x.run-a.x}, and its uid {@code uid-run-a}.
  */
 public final class FakeApiServer implements AutoCloseable {
@@ -41,6 +41,17 @@ public final class FakeApiServer implements AutoCloseable {
             "pod2", "shop/pod-2/uid-2",
             "reborn", "shop/pod-1/uid-1b",
             "foreign", "bank/pod-1/uid-3");
+
+    /** What a user may do with all resources, as regular expressions. */
+    private record Rule(String verbs, String namespaces) {}
+
+    private static final Map<String, Rule> USERS = Map.of(
+            "ci", new Rule(".*", "shop"),
+            "banker", new Rule(".*", "bank"),
+            "viewer", new Rule("get|list|watch", ".*"),
+            "watcher", new Rule("watch", ".*"),
+            "stranger", new Rule("", ""),
+            "root", new Rule(".*", ".*"));
 
     private final Map<String, String> kept = new ConcurrentHashMap<>();
     private final HttpsServer server;
@@ -83,12 +94,7 @@ public final class FakeApiServer implements AutoCloseable {
             } else if (path.endsWith("/tokenreviews")) {
                 send(exchange, 201, review(JSON.readTree(body).path("spec")));
             } else if (path.endsWith("/subjectaccessreviews")) {
-                JsonNode spec = JSON.readTree(body).path("spec");
-                boolean allowed = spec.path("user").asText().equals("ci")
-                        && spec.path("resourceAttributes")
-                                .path("namespace")
-                                .asText()
-                                .equals("shop");
+                boolean allowed = allows(JSON.readTree(body).path("spec"));
                 send(exchange, 201, "{\"status\":{\"allowed\":" + allowed + "}}");
             } else if (exchange.getRequestMethod().equals("PUT")) {
                 kept.put(path, new String(body, StandardCharsets.UTF_8));
@@ -106,6 +112,14 @@ public final class FakeApiServer implements AutoCloseable {
         }
     }
 
+    private static boolean allows(JsonNode spec) {
+        Rule rule = USERS.get(spec.path("user").asText());
+        JsonNode wanted = spec.path("resourceAttributes");
+        return rule != null
+                && wanted.path("verb").asText().matches(rule.verbs)
+                && wanted.path("namespace").asText().matches(rule.namespaces);
+    }
+
     private String review(JsonNode spec) {
         reviews.incrementAndGet();
         String name = spec.path("token").asText().split("\\.", -1)[1];
@@ -113,8 +127,8 @@ public final class FakeApiServer implements AutoCloseable {
         if (name.equals("slow")) {
             pause();
         }
-        if (name.equals("ci")) {
-            return status("ci", "[\"" + audience + "\"]", "{}");
+        if (USERS.containsKey(name)) {
+            return status(name, "[\"" + audience + "\"]", "{}");
         }
         if (name.equals("unaware")) {
             return status("ci", "[]", "{}");
