@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** Starts a node once its identity is known. */
 @QuarkusMain
 public final class Main {
-    /** Above the limit for streams, so that a client over that limit gets an answer that says so. */
-    private static final int MAX_CONNECTIONS = 24_000;
-
     private Main() {}
 
     public static void main(String[] arguments) {
@@ -50,10 +47,6 @@ public final class Main {
             System.setProperty("quarkus.http.host", identity.bind());
             System.setProperty(
                     "quarkus.http.port", String.valueOf(identity.self().httpPort()));
-            System.setProperty(
-                    "quarkus.http.limits.max-connections",
-                    String.valueOf(
-                            Math.min(MAX_CONNECTIONS, OpenFiles.ofThisProcess().ofClients())));
         } catch (IdentityException e) {
             end(ProcessEnd.EXIT_CONFIGURATION, e);
         }

@@ -1,6 +1,7 @@
 package io.groupmembership.node;
 
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.LiveSecrets;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -32,6 +33,12 @@ public class NodeParts {
                         settings.host().orElseThrow(),
                         settings.bind(),
                         settings.basePort()));
+    }
+
+    @Produces
+    @Singleton
+    HttpMemory httpMemory() {
+        return HttpMemory.ofThisProcess();
     }
 
     @Produces

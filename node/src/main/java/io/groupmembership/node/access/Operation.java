@@ -49,9 +49,6 @@ public record Operation(
                         .map(parameter -> parameters.getOrDefault(parameter, ""))
                         .toList());
         return new Attributes(
-                watch && watchable ? "watch" : verb,
-                resource,
-                parameters.getOrDefault("namespace", ""),
-                name);
+                watch && watchable ? "watch" : verb, resource, parameters.getOrDefault("namespace", ""), name);
     }
 }

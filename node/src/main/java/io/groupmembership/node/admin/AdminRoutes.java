@@ -11,6 +11,7 @@ import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.Quota;
 import io.groupmembership.node.http.RequestBody;
 import io.groupmembership.node.http.RequestGate;
 import io.groupmembership.node.http.RequestId;
@@ -50,6 +51,9 @@ import java.util.stream.Collectors;
 class AdminRoutes {
     static final int BODY_BYTES = 64 * 1024;
 
+    /** Apart from that of the clients, who must not keep administrators out. */
+    private final Quota bodies = new Quota(16 * BODY_BYTES);
+
     private final Replica replica;
     private final RaftAdministration administration;
     private final NodeIdentity identity;
@@ -77,7 +81,7 @@ class AdminRoutes {
 
     Router router(Vertx vertx) {
         Router router = Router.router(vertx);
-        router.route().handler(AdminRoutes::admit).failureHandler(AdminRoutes::fail);
+        router.route().handler(this::admit).failureHandler(AdminRoutes::fail);
         if (!guard.isOpen()) {
             router.route()
                     .handler(http -> guard.admit(http, Operations.OF_ADMINISTRATORS))
@@ -206,10 +210,12 @@ class AdminRoutes {
         }
     }
 
-    private static void admit(RoutingContext http) {
+    private void admit(RoutingContext http) {
         RequestId.of(http);
         RequestGate.ambiguity(http.request())
-                .ifPresentOrElse(problem -> ProblemResponses.send(http, problem), http::next);
+                .ifPresentOrElse(
+                        problem -> ProblemResponses.send(http, problem),
+                        () -> RequestBody.reserve(http, bodies, BODY_BYTES));
     }
 
     private static void fail(RoutingContext http) {

@@ -43,6 +43,7 @@ class AdminServer {
                 .setHost(at.host())
                 .setPort(at.port())
                 .setIdleTimeout(IDLE_SECONDS)
+                .setHttp2ClearTextEnabled(false)
                 .setMaxHeaderSize(HEADER_BYTES);
         tls.applyForAdministrators(options);
         try {

@@ -81,8 +81,8 @@ final class BackupRoute {
         Context context = http.vertx().getOrCreateContext();
         Thread.ofPlatform().daemon().name("gm-backup").start(() -> {
             Future<Buffer> last = send(http.response());
-            context.runOnContext(_ -> last.onSuccess(http.response()::end)
-                    .onFailure(failure -> ProblemResponses.send(http, failure)));
+            context.runOnContext(_ ->
+                    last.onSuccess(http.response()::end).onFailure(failure -> ProblemResponses.send(http, failure)));
         });
     }
 
@@ -108,7 +108,10 @@ final class BackupRoute {
                         .putHeader("Content-Length", String.valueOf(part.length() + header.snapshotBytes()));
                 for (byte[] next = in.readNBytes(PART_BYTES); next.length > 0; next = in.readNBytes(PART_BYTES)) {
                     // the idle timeout of the connection limits this wait
-                    response.write(part).toCompletionStage().toCompletableFuture().join();
+                    response.write(part)
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .join();
                     part = Buffer.buffer(next);
                 }
             }

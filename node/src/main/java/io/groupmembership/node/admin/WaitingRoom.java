@@ -159,12 +159,18 @@ public final class WaitingRoom implements AutoCloseable {
                 ? tls.getSSLSession().getPeerPrincipal().getName()
                 : Caller.ANONYMOUS.user();
         Map<String, String> line = new TreeMap<>(Map.of(
-                "time", Instant.now().toString(),
-                "caller", caller,
-                "verb", verb,
-                "resource", resource,
-                "decision", "allow",
-                "remote", exchange.getRemoteAddress().getAddress().getHostAddress()));
+                "time",
+                Instant.now().toString(),
+                "caller",
+                caller,
+                "verb",
+                verb,
+                "resource",
+                resource,
+                "decision",
+                "allow",
+                "remote",
+                exchange.getRemoteAddress().getAddress().getHostAddress()));
         System.out.println("gm-node: audit " + new String(StrictJson.write(line), StandardCharsets.UTF_8));
     }
 

@@ -7,6 +7,7 @@ import io.groupmembership.node.api.keys.KeyValueResource;
 import io.groupmembership.node.api.members.MembersResource;
 import io.groupmembership.node.http.AccessGrant;
 import io.groupmembership.node.http.AccessGuard;
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.StrictJson;
@@ -144,6 +145,7 @@ class DirectRoutes {
         switch (answer.getEntity()) {
             case null -> response.end();
             case byte[] bytes -> response.end(Buffer.buffer(bytes));
+            case EncodedBody body -> body.write(response::end);
             case Object json ->
                 response.putHeader("Content-Type", "application/json;charset=UTF-8")
                         .end(Buffer.buffer(StrictJson.write(json)));

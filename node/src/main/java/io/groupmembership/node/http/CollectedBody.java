@@ -1,18 +1,15 @@
 package io.groupmembership.node.http;
 
-import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Locale;
 
 /** The body of a request, collected and limited in size by {@link RequestGate}. */
 public final class CollectedBody {
-    private static final byte[] EMPTY = {};
-
     private CollectedBody() {}
 
+    /** Not a copy: callers must not change it. */
     public static byte[] bytes(RoutingContext http) {
-        Buffer body = http.body().buffer();
-        return body == null ? EMPTY : body.getBytes();
+        return RequestBody.bytes(http);
     }
 
     /** Parses the body as JSON of this type; throws a problem if it is anything else. */

@@ -20,8 +20,21 @@ public final class EncodedBody {
     private final AtomicReference<State> state = new AtomicReference<>(State.HELD);
 
     /** Takes ownership of one reference. */
-    public EncodedBody(SharedBytes bytes) {
+    EncodedBody(SharedBytes bytes) {
         this.bytes = bytes;
+    }
+
+    /** Bytes on the heap, which the connection copies. */
+    public static EncodedBody of(Buffer bytes) {
+        return new EncodedBody(new SharedBytes(bytes, _ -> {}));
+    }
+
+    /** A body with the same bytes for another answer. Call it before this one is written or released. */
+    public EncodedBody another() {
+        if (!bytes.retain()) {
+            throw new IllegalStateException("the bytes are released");
+        }
+        return new EncodedBody(bytes);
     }
 
     /**

@@ -13,7 +13,7 @@ public final class LargeAnswers {
 
     /** Answers 200 with the JSON; the body is released even if the request fails. Call on the request's loop. */
     public static CompletionStage<Response> of(RoutingContext http, CompletableFuture<EncodedBody> body) {
-        http.addEndHandler(ended -> Future.fromCompletionStage(body).onSuccess(EncodedBody::release));
+        Answers.whenOver(http, () -> Future.fromCompletionStage(body).onSuccess(EncodedBody::release));
         return body.thenApply(
                 encoded -> Response.ok(encoded, MediaType.APPLICATION_JSON_TYPE).build());
     }

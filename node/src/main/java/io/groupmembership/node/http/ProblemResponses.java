@@ -83,5 +83,9 @@ public final class ProblemResponses {
         response.setStatusCode(problem.status()).putHeader("Content-Type", Problems.MEDIA_TYPE);
         exception.headers().forEach(response::putHeader);
         response.end(Buffer.buffer(StrictJson.write(problem.withRequestId(requestId))));
+        if (!http.request().isEnded()) {
+            // discards the body: its first parts would stay in memory, and its sender might never read the answer
+            http.request().resume();
+        }
     }
 }

@@ -1,64 +1,178 @@
 package io.groupmembership.node.http;
 
+import io.netty.handler.codec.DecoderException;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Duration;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * Collects bodies as sent, with or without a declared length, up to a size and within a total time, however slowly they
- * arrive.
+ * The body of one request. It is collected as sent, with or without a declared length, up to a size and within a total
+ * time, however slowly it arrives. It has room in a quota until the request is answered.
  */
 public final class RequestBody {
     static final Duration LIMIT = Duration.ofSeconds(20);
 
-    private static final String TYPES = "gm.content-types";
+    /** These are never refused, so that members can always hand over. They count as part of their connection. */
+    private static final int TINY_BYTES = 512;
 
-    private RequestBody() {}
+    /** Larger ones must leave a fifth of the quota to these. */
+    private static final int SMALL_BYTES = 16 * 1024;
 
-    /** Makes a route collect bodies. */
-    public static Route collect(Route route, long mostBytes) {
-        BodyHandler bodies = BodyHandler.create(false).setBodyLimit(mostBytes);
-        // a route accepts no body handler after other handlers
-        return route.handler(http -> {
-                    limit(http);
-                    hideType(http);
-                    bodies.handle(http);
-                })
-                .handler(RequestBody::showType)
-                .failureHandler(http -> ProblemResponses.fail(http, mostBytes));
+    /** The body of a POST is JSON, which also becomes objects and a command. */
+    private static final int COPIES_OF_JSON = 3;
+
+    private static final String KEY = "gm.body";
+    private static final int CHUNKED = -1;
+    private static final byte[] EMPTY = {};
+
+    private final RoutingContext http;
+    private final Quota quota;
+    private final int mostBytes;
+    private final long declaredBytes;
+
+    private byte[] bytes = EMPTY;
+    private int length;
+    private long takenBytes;
+    private boolean over;
+
+    private RequestBody(RoutingContext http, Quota quota, int mostBytes, long declaredBytes) {
+        this.http = http;
+        this.quota = quota;
+        this.mostBytes = mostBytes;
+        this.declaredBytes = declaredBytes;
     }
 
     /**
-     * Hides the content type from the framework's handler, which would parse forms: it discards uploads, and fails on
-     * fields of more than a kilobyte. Without a content type, it collects the body unchanged.
+     * Passes the request on if there is room for its body, and answers 413 or 429 otherwise. Call it before the caller's
+     * rights are checked: the first parts arrive meanwhile.
      */
-    private static void hideType(RoutingContext http) {
-        http.put(TYPES, http.request().headers().getAll(HttpHeaders.CONTENT_TYPE));
-        http.request().headers().remove(HttpHeaders.CONTENT_TYPE);
+    public static void reserve(RoutingContext http, Quota quota, int mostBytes) {
+        MultiMap headers = http.request().headers();
+        // the decoder has refused invalid lengths
+        long declared = headers.contains(HttpHeaders.TRANSFER_ENCODING)
+                ? CHUNKED
+                : Long.parseLong(Objects.requireNonNullElse(headers.get(HttpHeaders.CONTENT_LENGTH), "0"));
+        if (declared == 0) {
+            http.next();
+            return;
+        }
+        if (declared > mostBytes) {
+            http.fail(413);
+            return;
+        }
+        RequestBody body = new RequestBody(http, quota, mostBytes, declared);
+        http.put(KEY, body);
+        Answers.whenOver(http, body::end);
+        if (body.makeRoom(declared == CHUNKED ? SMALL_BYTES : (int) declared)) {
+            http.next();
+        }
     }
 
-    private static void showType(RoutingContext http) {
-        List<String> types = http.remove(TYPES);
-        http.request().headers().add(HttpHeaders.CONTENT_TYPE.toString(), types);
-        http.next();
+    /** Makes a route collect the bodies that {@link #reserve} has admitted. */
+    public static Route collect(Route route, int mostBytes) {
+        return route.handler(http -> of(http).ifPresentOrElse(RequestBody::collect, http::next))
+                .failureHandler(http -> ProblemResponses.fail(http, mostBytes));
     }
 
-    private static void limit(RoutingContext http) {
-        long timer = http.vertx().setTimer(LIMIT.toMillis(), _ -> endLate(http));
-        http.addEndHandler(_ -> http.vertx().cancelTimer(timer));
+    static byte[] bytes(RoutingContext http) {
+        return of(http).map(body -> body.bytes).orElse(EMPTY);
     }
 
-    private static void endLate(RoutingContext http) {
+    private static Optional<RequestBody> of(RoutingContext http) {
+        return Optional.ofNullable(http.get(KEY));
+    }
+
+    private boolean makeRoom(int capacity) {
+        int copies = http.request().method().equals(HttpMethod.POST) ? COPIES_OF_JSON : 1;
+        long more = (capacity <= TINY_BYTES ? 0 : (long) capacity * copies) - takenBytes;
+        if (quota.tryTake(more, capacity <= SMALL_BYTES ? 0 : quota.limit() / 5)) {
+            takenBytes += more;
+            return true;
+        }
+        if (http.request().headers().contains(HttpHeaders.EXPECT)) {
+            // the body may never come, and the next request would be taken for it
+            http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        ProblemResponses.send(http, Problems.overloaded("this node has no room for the body now: try again later"));
+        return false;
+    }
+
+    private void collect() {
         HttpServerRequest request = http.request();
-        if (!request.isEnded()) {
+        String expect = request.getHeader(HttpHeaders.EXPECT);
+        if (over) {
+            return;
+        }
+        if (expect != null && !expect.equalsIgnoreCase("100-continue")) {
+            http.fail(417);
+            return;
+        }
+        if (expect != null && request.version() != HttpVersion.HTTP_1_0) {
+            http.response().writeContinue();
+        }
+        long timer = http.vertx().setTimer(LIMIT.toMillis(), _ -> endLate());
+        Answers.whenOver(http, () -> http.vertx().cancelTimer(timer));
+        request.handler(this::add)
+                .endHandler(_ -> complete())
+                .exceptionHandler(failure -> {
+                    if (failure instanceof DecoderException) {
+                        http.fail(400);
+                    }
+                })
+                .resume();
+    }
+
+    private void add(Buffer part) {
+        int needed = length + part.length();
+        if (over) {
+            return;
+        }
+        if (needed > mostBytes) {
+            http.fail(413);
+            return;
+        }
+        if (needed > bytes.length) {
+            int capacity = Math.clamp(declaredBytes == CHUNKED ? 2L * length : declaredBytes, needed, mostBytes);
+            if (!makeRoom(capacity)) {
+                return;
+            }
+            bytes = Arrays.copyOf(bytes, capacity);
+        }
+        part.getBytes(bytes, length);
+        length = needed;
+    }
+
+    private void complete() {
+        if (!over) {
+            bytes = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+            http.next();
+        }
+    }
+
+    private void endLate() {
+        if (!http.request().isEnded()) {
             // the rest of the body is not read: the connection can't be used again
             http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             ProblemResponses.send(http, Problems.ofStatus(408));
-            request.connection().close();
+            http.request().connection().close();
         }
+    }
+
+    /** A refused request may go on arriving for long, and keeps this object alive. */
+    private void end() {
+        over = true;
+        if (!http.request().isEnded()) {
+            bytes = EMPTY;
+        }
+        quota.giveBack(takenBytes);
     }
 }

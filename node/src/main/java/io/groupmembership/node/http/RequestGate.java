@@ -27,8 +27,10 @@ public class RequestGate {
     private final Shutdown shutdown;
     private final Replica replica;
     private final AccessGuard guard;
+    private final Quota bodies;
 
-    RequestGate(Shutdown shutdown, Replica replica, AccessGuard guard) {
+    RequestGate(Shutdown shutdown, Replica replica, AccessGuard guard, HttpMemory memory) {
+        this.bodies = memory.bodies();
         this.guard = guard;
         this.replica = replica;
         this.shutdown = shutdown;
@@ -70,7 +72,7 @@ public class RequestGate {
             ProblemResponses.send(
                     http, Problems.unavailable("the cluster is being formed or recovered: this node can't answer yet"));
         } else {
-            http.next();
+            RequestBody.reserve(http, bodies, Limits.BODY_BYTES);
         }
     }
 

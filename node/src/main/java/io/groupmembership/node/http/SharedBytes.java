@@ -2,15 +2,16 @@ package io.groupmembership.node.http;
 
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** Bytes outside the heap that several {@link EncodedBody bodies} share. Releasing the last one frees them. */
-public final class SharedBytes {
+final class SharedBytes {
     private final Buffer buffer;
-    private final Runnable free;
+    private final Consumer<SharedBytes> free;
     private final AtomicInteger holds = new AtomicInteger(1);
 
     /** Starts with one reference. */
-    public SharedBytes(Buffer buffer, Runnable free) {
+    SharedBytes(Buffer buffer, Consumer<SharedBytes> free) {
         this.buffer = buffer;
         this.free = free;
     }
@@ -20,13 +21,13 @@ public final class SharedBytes {
     }
 
     /** Takes another reference; false if the last one was already released. */
-    public boolean retain() {
+    boolean retain() {
         return holds.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
-    public void release() {
+    void release() {
         if (holds.decrementAndGet() == 0) {
-            free.run();
+            free.accept(this);
         }
     }
 }

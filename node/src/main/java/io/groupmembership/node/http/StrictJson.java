@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import io.groupmembership.protocol.Limits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class StrictJson {
     private static final int MAX_TEXT_CHARACTERS = 64 * 1024;
     private static final int MAX_DIGITS = 32;
 
+    /** Enough to release all shards of a group. Without a limit, a body of "{}," would grow twentyfold when parsed. */
+    private static final int MAX_TOKENS = 6 * Limits.SHARDS + 64;
+
     /** The source location that the parser appends to its messages. */
     private static final Pattern SOURCE = Pattern.compile(" ?\\(start marker at .*");
 
@@ -43,6 +47,7 @@ public final class StrictJson {
                     .maxNestingDepth(MAX_NESTING)
                     .maxStringLength(MAX_TEXT_CHARACTERS)
                     .maxNumberLength(MAX_DIGITS)
+                    .maxTokenCount(MAX_TOKENS)
                     .build())
             .build();
 

@@ -1,7 +1,10 @@
 package io.groupmembership.node.watch;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Passes items from one thread to another, in order, and never blocks the sender. When it is full, it accepts nothing
@@ -9,16 +12,27 @@ import java.util.concurrent.ArrayBlockingQueue;
  * ones, so one read of the state makes up for the loss.
  */
 final class BoundedFeed<T> {
-    private final ArrayBlockingQueue<T> queue;
+    private record Item<T>(T value, long bytes) {}
+
+    private final ArrayBlockingQueue<Item<T>> queue;
+    private final long fullBytes;
+    private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean lossy;
 
-    BoundedFeed(int capacity) {
+    /** It is full once it has this many items, or this many bytes. */
+    BoundedFeed(int capacity, long fullBytes) {
         this.queue = new ArrayBlockingQueue<>(capacity);
+        this.fullBytes = fullBytes;
     }
 
     /** Called by the sender alone. */
-    void offer(T item) {
-        if (!lossy && !queue.offer(item)) {
+    void offer(T item, long bytes) {
+        if (lossy) {
+            return;
+        }
+        if (queuedBytes.get() < fullBytes && queue.offer(new Item<>(item, bytes))) {
+            queuedBytes.addAndGet(bytes);
+        } else {
             lossy = true;
         }
     }
@@ -31,7 +45,12 @@ final class BoundedFeed<T> {
     /** Moves the items out, and returns whether later ones were lost. Called by the receiver alone. */
     boolean drainTo(Collection<? super T> items) {
         boolean lost = lossy;
-        queue.drainTo(items);
+        List<Item<T>> drained = new ArrayList<>();
+        queue.drainTo(drained);
+        for (Item<T> item : drained) {
+            queuedBytes.addAndGet(-item.bytes);
+            items.add(item.value);
+        }
         if (lost) {
             lossy = false;
         }

@@ -1,8 +1,8 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.ProblemResponses;
 import io.vertx.core.Context;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
@@ -19,19 +19,20 @@ final class EventResponse {
     }
 
     /** @param done runs when the socket has taken the bytes, or has failed */
-    void write(Buffer bytes, Runnable done) {
+    void write(EncodedBody body, Runnable done) {
         context.runOnContext(_ -> {
             HttpServerResponse response = http.response();
             if (response.closed() || response.ended()) {
+                body.release();
                 done.run();
                 return;
             }
             Watcher.startEvents(response);
             writing = true;
-            response.write(bytes).onComplete(_ -> {
+            body.write(bytes -> response.write(bytes).onComplete(_ -> {
                 writing = false;
                 done.run();
-            });
+            }));
         });
     }
 

@@ -5,6 +5,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.groups.MonitorNames;
+import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.node.http.Shutdown;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
@@ -17,11 +18,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Passes changes from the thread that applies them to the watchers' event loops. Each watched change is encoded only
@@ -30,14 +32,19 @@ import java.util.concurrent.locks.LockSupport;
 @ApplicationScoped
 class FanOut implements StateListener {
     private static final int FEED_CAPACITY = 1_024;
+    private static final long FEED_BYTES = 1024 * 1024;
+
+    /** Each selection has its own events. Those of one entry that exceed this are left to the catch-ups. */
+    private static final long ENTRY_BYTES = 2 * 1024 * 1024;
 
     private final Replica replica;
     private final CatchUps catchUps;
     private final WatchStats stats;
     private final Shutdown shutdown;
+    private final SharedBuffers buffers;
     private final Interest interest = new Interest();
     private final ConcurrentHashMap<EventLoop, WatcherLoop> loops = new ConcurrentHashMap<>();
-    private final BoundedFeed<List<ViewChange>> feed = new BoundedFeed<>(FEED_CAPACITY);
+    private final BoundedFeed<List<ViewChange>> feed = new BoundedFeed<>(FEED_CAPACITY, FEED_BYTES);
     private final Thread thread =
             Thread.ofPlatform().daemon().name("gm-fan-out").unstarted(this::run);
     private volatile boolean stopped;
@@ -45,7 +52,8 @@ class FanOut implements StateListener {
     /** The changes of the entry that is being applied. */
     private List<ViewChange> ofThisEntry = new ArrayList<>();
 
-    FanOut(Replica replica, CatchUps catchUps, WatchStats stats, Shutdown shutdown) {
+    FanOut(Replica replica, CatchUps catchUps, WatchStats stats, Shutdown shutdown, SharedBuffers buffers) {
+        this.buffers = buffers;
         this.replica = replica;
         this.catchUps = catchUps;
         this.stats = stats;
@@ -83,7 +91,9 @@ class FanOut implements StateListener {
     @Override
     public void applied(long logIndex) {
         if (!ofThisEntry.isEmpty()) {
-            feed.offer(ofThisEntry);
+            feed.offer(
+                    ofThisEntry,
+                    ofThisEntry.stream().mapToLong(ViewChange::weightBytes).sum());
             ofThisEntry = new ArrayList<>();
             LockSupport.unpark(thread);
         }
@@ -114,7 +124,7 @@ class FanOut implements StateListener {
                 if (!covers(monitors, changes)) {
                     monitors = replica.read(MonitorNames::of);
                 }
-                deliver(encode(changes, monitors));
+                deliver(changes, monitors);
             }
             if (lost) {
                 loops.values().forEach(WatcherLoop::resync);
@@ -135,31 +145,45 @@ class FanOut implements StateListener {
         return true;
     }
 
-    private EncodedEntry encode(List<ViewChange> changes, MonitorNames monitors) {
-        Map<Watched, List<ViewChange>> byGroup = new LinkedHashMap<>();
-        for (ViewChange change : changes) {
-            Watched group = new Watched.Group(change.group());
-            if (interest.has(group)) {
-                byGroup.computeIfAbsent(group, key -> new ArrayList<>()).add(change);
-            }
-            for (Watched.Selection selection : interest.selections(change.group())) {
-                byGroup.computeIfAbsent(selection, key -> new ArrayList<>())
-                        .add(selection.filter().select(change));
-            }
-        }
+    private void deliver(List<ViewChange> changes, MonitorNames monitors) {
+        Map<Watched, Supplier<Frame>> wanted = wanted(changes, monitors);
         Map<Watched, Frame> frames = new HashMap<>();
-        byGroup.forEach((group, own) -> frames.put(group, EventEncoder.ofGroup(own, monitors)));
-        Watched everything = new Watched.Everything();
-        if (interest.has(everything)) {
-            frames.put(everything, EventEncoder.ofEntry(changes, monitors));
+        long bytes = 0;
+        for (var next = wanted.entrySet().iterator(); next.hasNext() && bytes < ENTRY_BYTES; ) {
+            var one = next.next();
+            Frame frame = one.getValue().get();
+            frames.put(one.getKey(), frame);
+            bytes += frame.bytes().length();
         }
-        return new EncodedEntry(frames);
-    }
-
-    private void deliver(EncodedEntry entry) {
-        if (!entry.frames().isEmpty()) {
+        if (!frames.isEmpty()) {
+            EncodedEntry entry = new EncodedEntry(frames, bytes);
             loops.values().forEach(loop -> loop.offer(entry));
         }
+        if (frames.size() < wanted.size()) {
+            loops.values().forEach(WatcherLoop::resync);
+        }
+    }
+
+    /** How to encode the changes for each thing that is watched. */
+    private Map<Watched, Supplier<Frame>> wanted(List<ViewChange> changes, MonitorNames monitors) {
+        Map<Watched, Supplier<Frame>> wanted = new HashMap<>();
+        changes.stream().collect(Collectors.groupingBy(ViewChange::group)).forEach((key, own) -> {
+            Watched group = new Watched.Group(key);
+            if (interest.has(group)) {
+                wanted.put(group, () -> EventEncoder.ofGroup(own, monitors));
+            }
+            for (Watched.Selection selection : interest.selections(key)) {
+                wanted.put(
+                        selection,
+                        () -> EventEncoder.ofGroup(
+                                own.stream().map(selection.filter()::select).toList(), monitors));
+            }
+        });
+        Watched everything = new Watched.Everything();
+        if (interest.has(everything)) {
+            wanted.put(everything, () -> EventEncoder.ofEntry(changes, monitors));
+        }
+        return wanted;
     }
 
     // ---- for watchers
@@ -168,7 +192,7 @@ class FanOut implements StateListener {
     WatcherLoop loopOf(Context context) {
         ContextInternal own = ((ContextInternal) context).unwrap();
         return loops.computeIfAbsent(
-                own.nettyEventLoop(), eventLoop -> new WatcherLoop(own, catchUps, stats, interest));
+                own.nettyEventLoop(), eventLoop -> new WatcherLoop(own, catchUps, stats, interest, buffers));
     }
 
     /** Ends the streams that need a majority. */
@@ -183,5 +207,5 @@ class FanOut implements StateListener {
     }
 
     /** The events of one log entry, by what is watched. */
-    record EncodedEntry(Map<Watched, Frame> frames) {}
+    record EncodedEntry(Map<Watched, Frame> frames, long bytes) {}
 }

@@ -13,7 +13,22 @@ import java.util.Optional;
 
 /** Encodes the server-sent events of keys. */
 final class KeyEvents {
+    /** A longer list of events is rarely sent twice, and its identity would take as much memory as its bytes. */
+    private static final int IDENTIFIED_EVENTS = 4;
+
     private KeyEvents() {}
+
+    /** Equal only if the events have equal bytes. It holds no value, which may outlive its key. */
+    static Object identity(List<Event> events) {
+        record Change(String key, Optional<Long> version, Optional<KeyPosition> position) {}
+        return events.size() > IDENTIFIED_EVENTS
+                ? new Object()
+                : events.stream()
+                        .map(event -> event instanceof Event.Changed(var key, var entry, var position)
+                                ? new Change(key, entry.map(KvEntry::version), position)
+                                : event)
+                        .toList();
+    }
 
     static Buffer encode(List<Event> events) {
         Buffer bytes = Buffer.buffer();

@@ -4,12 +4,14 @@ import io.groupmembership.membership.KeyChange;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.state.KeyCursor;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.quarkus.runtime.StartupEvent;
-import io.vertx.core.buffer.Buffer;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -30,24 +32,22 @@ import org.jboss.logging.Logger;
 
 /**
  * Serves all watchers of keys, on one thread. Nothing is queued for a watcher: its next events are read from the state
- * when its socket has taken the previous ones. If the unsent events of all watchers reach a limit, those that do not
- * read are disconnected.
+ * when its socket has taken the previous ones. Large events are in {@link SharedBuffers}. If there is no room for one,
+ * only its watchers wait.
  *
  * <p>Each watcher has at most one write under way, so their number bounds the thread's queue.
  */
 @ApplicationScoped
 class KeyWatchers implements StateListener {
-    static final long MAX_UNSENT_BYTES = 32L * 1024 * 1024;
-
     private static final int STEP_BYTES = 32 * 1024;
     private static final Duration TICK = Duration.ofMillis(500);
-    private static final Duration STALLED = Duration.ofSeconds(2);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
     private static final Logger LOG = Logger.getLogger(KeyWatchers.class);
 
     private final Replica replica;
     private final WatchStats stats;
     private final Shutdown shutdown;
+    private final SharedBuffers buffers;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("gm-key-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -59,10 +59,11 @@ class KeyWatchers implements StateListener {
     /** Those that are behind and can take more, in the order of their turns. */
     private final SequencedSet<KeyWatcher> ready = new LinkedHashSet<>();
 
+    /** Those that were ready, and found no room for their events. They try again at each tick. */
+    private final SequencedSet<KeyWatcher> starved = new LinkedHashSet<>();
+
     /** Up to here, every change has marked its watchers as behind. */
     private KeyPosition announced = KeyPosition.NONE;
-
-    private long unsentBytes;
 
     private static final class KeyWatcher {
         final EventResponse stream;
@@ -76,7 +77,6 @@ class KeyWatchers implements StateListener {
         boolean waiting = true;
 
         boolean greeted;
-        int unsentBytes;
         long sentNanos;
 
         KeyWatcher(EventResponse stream, boolean stale, KeyCursor cursor) {
@@ -86,12 +86,14 @@ class KeyWatchers implements StateListener {
         }
     }
 
-    private record Encoded(Buffer bytes, int events, boolean reset, KeyCursor next, boolean more) {}
+    /** @param body empty if there is no room for it */
+    private record Encoded(KeyCursor from, KeyCursor.Step step, Optional<EncodedBody> body) {}
 
     /** @param keys empty if the history no longer has all changes */
     private record Changed(Optional<Set<String>> keys, KeyPosition upTo) {}
 
-    KeyWatchers(Replica replica, WatchStats stats, Shutdown shutdown) {
+    KeyWatchers(Replica replica, WatchStats stats, Shutdown shutdown, SharedBuffers buffers) {
+        this.buffers = buffers;
         this.replica = replica;
         this.stats = stats;
         this.shutdown = shutdown;
@@ -187,42 +189,56 @@ class KeyWatchers implements StateListener {
     }
 
     private void serve() {
-        // watchers of the same keys usually have equal cursors
-        Map<KeyCursor, Encoded> shared = new HashMap<>();
-        while (!ready.isEmpty() && unsentBytes < MAX_UNSENT_BYTES) {
-            KeyWatcher watcher = ready.removeFirst();
-            Encoded step = shared.computeIfAbsent(watcher.cursor, this::step);
-            if (step.reset && !watcher.cursor.position().equals(KeyPosition.NONE)) {
-                stats.countReset();
+        while (!ready.isEmpty()) {
+            Encoded encoded = encode(ready.getFirst().cursor);
+            // watchers of the same keys are neighbours, and usually have equal cursors
+            while (!ready.isEmpty() && ready.getFirst().cursor.equals(encoded.from)) {
+                serve(ready.removeFirst(), encoded);
             }
-            stats.countEvents(step.events);
-            watcher.cursor = step.next;
-            watcher.behind = step.more;
-            if (step.events > 0 || !watcher.greeted) {
-                send(watcher, step.bytes);
-            }
+            encoded.body.ifPresent(EncodedBody::release);
         }
     }
 
-    private Encoded step(KeyCursor cursor) {
+    private Encoded encode(KeyCursor cursor) {
         KeyCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
-        List<KeyCursor.Event> events = step.events();
-        boolean reset = !events.isEmpty() && events.getFirst() instanceof KeyCursor.Event.Reset;
-        return new Encoded(KeyEvents.encode(events), events.size(), reset, step.next(), step.more());
+        Object key = KeyEvents.identity(step.events());
+        try {
+            return new Encoded(
+                    cursor,
+                    step,
+                    buffers.find(key).or(() -> Optional.of(buffers.share(key, KeyEvents.encode(step.events())))));
+        } catch (OverloadedException e) {
+            return new Encoded(cursor, step, Optional.empty());
+        }
     }
 
-    private void send(KeyWatcher watcher, Buffer bytes) {
+    private void serve(KeyWatcher watcher, Encoded encoded) {
+        if (encoded.body.isEmpty()) {
+            starved.add(watcher);
+            return;
+        }
+        List<KeyCursor.Event> events = encoded.step.events();
+        boolean reset = !events.isEmpty() && events.getFirst() instanceof KeyCursor.Event.Reset;
+        if (reset && !watcher.cursor.position().equals(KeyPosition.NONE)) {
+            stats.countReset();
+        }
+        stats.countEvents(events.size());
+        starved.remove(watcher);
+        watcher.cursor = encoded.step.next();
+        watcher.behind = encoded.step.more();
+        if (!events.isEmpty() || !watcher.greeted) {
+            send(watcher, encoded.body.get().another());
+        }
+    }
+
+    private void send(KeyWatcher watcher, EncodedBody body) {
         watcher.greeted = true;
         watcher.waiting = true;
         watcher.sentNanos = System.nanoTime();
-        watcher.unsentBytes = bytes.length();
-        unsentBytes += bytes.length();
-        watcher.stream.write(bytes, () -> run(() -> find(watcher.stream).ifPresent(this::sent)));
+        watcher.stream.write(body, () -> run(() -> find(watcher.stream).ifPresent(this::sent)));
     }
 
     private void sent(KeyWatcher watcher) {
-        unsentBytes -= watcher.unsentBytes;
-        watcher.unsentBytes = 0;
         watcher.waiting = false;
         if (watcher.behind) {
             ready.add(watcher);
@@ -230,15 +246,17 @@ class KeyWatchers implements StateListener {
     }
 
     private void tick() {
+        for (boolean room = true; room && !starved.isEmpty(); ) {
+            Encoded encoded = encode(starved.getFirst().cursor);
+            serve(starved.getFirst(), encoded);
+            room = encoded.body.isPresent();
+            encoded.body.ifPresent(EncodedBody::release);
+        }
         long nowNanos = System.nanoTime();
-        boolean full = unsentBytes >= MAX_UNSENT_BYTES;
-        for (KeyWatcher watcher : all()) {
-            long quietNanos = nowNanos - watcher.sentNanos;
-            if (full && watcher.unsentBytes > 0 && quietNanos > STALLED.toNanos()) {
-                end(watcher, Problems.overloaded("this client does not read its stream"));
-            } else if (!watcher.waiting && !watcher.behind && quietNanos > KEEP_ALIVE.toNanos()) {
+        for (KeyWatcher watcher : watchers.values()) {
+            if (!watcher.waiting && !watcher.behind && nowNanos - watcher.sentNanos > KEEP_ALIVE.toNanos()) {
                 watcher.cursor = watcher.cursor.skipTo(announced);
-                send(watcher, KeyEvents.keepAlive(watcher.cursor));
+                send(watcher, EncodedBody.of(KeyEvents.keepAlive(watcher.cursor)));
             }
         }
     }
@@ -247,7 +265,7 @@ class KeyWatchers implements StateListener {
         watchers.remove(watcher.stream);
         index.remove(watcher.cursor.selection(), watcher);
         ready.remove(watcher);
-        unsentBytes -= watcher.unsentBytes;
+        starved.remove(watcher);
         watched = !watchers.isEmpty();
         stats.leave();
         watcher.stream.end(reason);

@@ -2,6 +2,7 @@ package io.groupmembership.node.watch;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.Shutdown;
@@ -159,7 +160,7 @@ class ShardWatchers implements StateListener {
     private void send(ShardWatcher watcher, Buffer bytes) {
         watcher.writing = true;
         watcher.stream.write(
-                bytes,
+                EncodedBody.of(bytes),
                 () -> run(watcher, _ -> {
                     watcher.writing = false;
                     serve(watcher);

@@ -9,10 +9,14 @@ import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.AccessGuard;
+import io.groupmembership.node.http.Answers;
+import io.groupmembership.node.http.Connections;
+import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.node.http.Quota;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.node.raft.replica.Replica;
@@ -45,6 +49,7 @@ public class WatchRoutes {
     private final WatchStats stats;
     private final AccessGuard guard;
     private final int mostWatchers;
+    private final Quota streams;
 
     WatchRoutes(
             Replica replica,
@@ -54,7 +59,9 @@ public class WatchRoutes {
             MajorityCheck majority,
             WatchStats stats,
             AccessGuard guard,
-            NodeSettings settings) {
+            NodeSettings settings,
+            HttpMemory memory) {
+        this.streams = memory.streams();
         this.guard = guard;
         this.replica = replica;
         this.fanOut = fanOut;
@@ -111,7 +118,7 @@ public class WatchRoutes {
         WatcherLoop loop = fanOut.loopOf(context);
         Watcher watcher = new Watcher(http, watched, stale, loop, position);
         loop.add(watcher);
-        http.response().closeHandler(closed -> watcher.close()).exceptionHandler(failure -> watcher.close());
+        Answers.whenOver(http, watcher::close);
         endWhenWithdrawn(http, watcher::end);
         if (stale) {
             watcher.begin();
@@ -144,12 +151,9 @@ public class WatchRoutes {
         EventResponse stream = new EventResponse(http, context);
         keyWatchers.add(stream, new KeyCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
-        // a close handler of the response would be replaced by the first end handler
-        http.addEndHandler(_ -> end.run());
+        Answers.whenOver(http, end);
         endWhenWithdrawn(http, end);
-        if (http.response().closed()) {
-            end.run();
-        } else if (stale) {
+        if (stale) {
             keyWatchers.begin(stream);
         } else {
             Future.fromCompletionStage(replica.barrier(), context)
@@ -168,15 +172,11 @@ public class WatchRoutes {
         boolean stale = Reads.isStale(http);
         takePlace(http, stale);
         Runnable end = () -> shardWatchers.end(watcher, Problems.unavailable("the stream has ended"));
-        http.addEndHandler(_ -> end.run());
+        Answers.whenOver(http, end);
         endWhenWithdrawn(http, end);
-        if (http.response().closed()) {
-            end.run();
-        } else {
-            (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
-                    .onSuccess(_ -> shardWatchers.begin(watcher))
-                    .onFailure(failure -> shardWatchers.end(watcher, failure));
-        }
+        (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
+                .onSuccess(_ -> shardWatchers.begin(watcher))
+                .onFailure(failure -> shardWatchers.end(watcher, failure));
     }
 
     /** Throws a problem if this node can't serve another stream now. */
@@ -186,6 +186,13 @@ public class WatchRoutes {
             Watcher.closeConnectionAfterResponse(http);
             throw MajorityCheck.refusal();
         }
+        long bytes = Connections.bytesOf(http.request());
+        if (!streams.tryTake(bytes)) {
+            stats.countRefusal();
+            Watcher.closeConnectionAfterResponse(http);
+            throw Problems.unavailable("the heap of this node has no room for more watchers: use another node");
+        }
+        Answers.whenOver(http, () -> streams.giveBack(bytes));
         if (!stats.enter(mostWatchers)) {
             Watcher.closeConnectionAfterResponse(http);
             throw Problems.unavailable(
@@ -206,6 +213,6 @@ public class WatchRoutes {
                                 end.run();
                             }
                         }));
-        http.addEndHandler(_ -> http.vertx().cancelTimer(timer));
+        Answers.whenOver(http, () -> http.vertx().cancelTimer(timer));
     }
 }

@@ -40,9 +40,13 @@ public class WatchStats {
     boolean enter(int most) {
         boolean entered = watchers.getAndUpdate(count -> count < most ? count + 1 : count) < most;
         if (!entered) {
-            refused.increment();
+            countRefusal();
         }
         return entered;
+    }
+
+    void countRefusal() {
+        refused.increment();
     }
 
     void leave() {

@@ -1,12 +1,15 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.node.watch.CatchUps.CatchUpAnswer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
 
 /**
  * One stream. Used only on its event loop.
@@ -23,7 +26,6 @@ import io.vertx.ext.web.RoutingContext;
  * offered but not written is never forgotten ({@code newest}, {@code again}), so the watcher catches up with it.
  */
 final class Watcher {
-    private static final int SMALL_BYTES = 64 * 1024;
     private static final Buffer GREETING = Buffer.buffer("retry: 1000\n\n");
     private static final Buffer KEEPALIVE = EventEncoder.comment("keepalive");
 
@@ -64,9 +66,7 @@ final class Watcher {
 
     /** Fetches the first events. Call it only after changes are already being offered to the watcher. */
     void begin() {
-        if (http.response().closed()) {
-            close();
-        } else if (state == State.BEHIND) {
+        if (state == State.BEHIND) {
             fetch();
         }
     }
@@ -160,9 +160,16 @@ final class Watcher {
     }
 
     private void write(Frame frame) {
+        Optional<EncodedBody> body = loop.share(watched, frame);
+        if (body.isEmpty()) {
+            // the client resumes from its last event
+            end();
+            return;
+        }
         position = frame.number();
         loop.stats().countEvents(frame.events());
-        send(frame.bytes());
+        body.get().write(http.response()::write);
+        checkFull();
     }
 
     private void writeAnew(CatchUpAnswer.Anew anew) {
@@ -173,7 +180,7 @@ final class Watcher {
         }
         anew.body().write(json -> {
             HttpServerResponse response = http.response();
-            if (json.length() <= SMALL_BYTES) {
+            if (json.length() <= SharedBuffers.SMALL_BYTES) {
                 return response.write(
                         Buffer.buffer(anew.before()).appendBuffer(json).appendString(anew.behind()));
             }
@@ -186,11 +193,6 @@ final class Watcher {
             }
             return written;
         });
-        checkFull();
-    }
-
-    private void send(Buffer bytes) {
-        http.response().write(bytes);
         checkFull();
     }
 
@@ -210,10 +212,9 @@ final class Watcher {
 
     /** Writes a comment, so that neither side considers the connection dead. */
     void keepAlive() {
-        if (http.response().closed()) {
-            close();
-        } else if (state == State.LIVE) {
-            send(KEEPALIVE);
+        if (state == State.LIVE) {
+            http.response().write(KEEPALIVE);
+            checkFull();
         }
     }
 

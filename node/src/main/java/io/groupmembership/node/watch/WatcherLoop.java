@@ -1,11 +1,15 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.node.http.EncodedBody;
+import io.groupmembership.node.http.SharedBuffers;
+import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.watch.FanOut.EncodedEntry;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -14,17 +18,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class WatcherLoop {
     private static final int FEED_CAPACITY = 512;
+    private static final long FEED_BYTES = 1024 * 1024;
 
     private final Context context;
     private final CatchUps catchUps;
     private final WatchStats stats;
     private final Interest interest;
+    private final SharedBuffers buffers;
     private final Map<Watched, WatcherList> watchers = new HashMap<>();
-    private final BoundedFeed<EncodedEntry> feed = new BoundedFeed<>(FEED_CAPACITY);
+    private final BoundedFeed<EncodedEntry> feed = new BoundedFeed<>(FEED_CAPACITY, FEED_BYTES);
     private final AtomicBoolean woken = new AtomicBoolean();
     private int keepAliveTick;
 
-    WatcherLoop(Context context, CatchUps catchUps, WatchStats stats, Interest interest) {
+    WatcherLoop(Context context, CatchUps catchUps, WatchStats stats, Interest interest, SharedBuffers buffers) {
+        this.buffers = buffers;
         this.context = context;
         this.catchUps = catchUps;
         this.stats = stats;
@@ -39,7 +46,7 @@ final class WatcherLoop {
     // ---- from the fan-out thread
 
     void offer(EncodedEntry entry) {
-        feed.offer(entry);
+        feed.offer(entry, entry.bytes());
         wake();
     }
 
@@ -64,12 +71,26 @@ final class WatcherLoop {
             entry.frames().forEach((watched, frame) -> {
                 WatcherList list = watchers.get(watched);
                 if (list != null) {
+                    // held meanwhile, or each watcher whose socket takes it at once would make a new copy
+                    Optional<EncodedBody> held = share(watched, frame);
                     list.forEach(watcher -> watcher.offer(frame));
+                    held.ifPresent(EncodedBody::release);
                 }
             });
         }
         if (lost) {
             forEach(Watcher::resync);
+        }
+    }
+
+    /** The bytes of a frame, for one watcher; empty if there is no room for them. */
+    Optional<EncodedBody> share(Watched watched, Frame frame) {
+        record Key(Watched watched, long first, long number, int events) {}
+        try {
+            return Optional.of(
+                    buffers.share(new Key(watched, frame.first(), frame.number(), frame.events()), frame.bytes()));
+        } catch (OverloadedException e) {
+            return Optional.empty();
         }
     }
 
@@ -97,8 +118,7 @@ final class WatcherLoop {
 
     void fetch(Watcher watcher, long position) {
         stats.countCatchUp();
-        catchUps.request(
-                watcher.watched(), position, answer -> context.runOnContext(fetched -> watcher.caughtUp(answer)));
+        catchUps.request(watcher.watched(), position, new CatchUps.Receiver(context, watcher));
     }
 
     private void keepAlive() {

@@ -87,7 +87,8 @@ class AdminApiTest {
         Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
         // more than the sockets take
         replica.submitTogether(IntStream.range(0, 12)
-                .<Command>mapToObj(i -> new Command.KvPut("backup/" + i, new byte[Limits.VALUE_BYTES], new KvCondition.Always()))
+                .<Command>mapToObj(
+                        i -> new Command.KvPut("backup/" + i, new byte[Limits.VALUE_BYTES], new KvCondition.Always()))
                 .toList());
         String request = "GET /v1/backup HTTP/1.1";
 
@@ -100,7 +101,8 @@ class AdminApiTest {
                 admin().get("/v1/backup").then().statusCode(429);
                 assertThat(openBackups()).isOne();
             }
-            await().atMost(Duration.ofSeconds(60)).until(() -> RawHttp.exchange(port, request).startsWith("HTTP/1.1 200"));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> RawHttp.exchange(port, request).startsWith("HTTP/1.1 200"));
             assertThat(openBackups()).isZero();
         }
         replica.beginAnew();

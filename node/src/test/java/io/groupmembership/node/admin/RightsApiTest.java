@@ -193,7 +193,9 @@ class RightsApiTest {
                     case ANONYMOUS, STRANGER, USER_OF_ANOTHER_NAMESPACE, POD_OF_ANOTHER_NAMESPACE -> false;
                     case WATCHER ->
                         path.matches("/v1/(watch|changes)")
-                                || (path.equals(GROUP) && call.method.equals("GET") && call.query.contains("watch=true"));
+                                || (path.equals(GROUP)
+                                        && call.method.equals("GET")
+                                        && call.query.contains("watch=true"));
                     case VIEWER -> !call.changes();
                     // a join is decided when its body is read, and these requests have none
                     case MEMBER ->
@@ -270,7 +272,8 @@ class RightsApiTest {
     }
 
     /** Sorts all methods of all paths into those that are served and the others. */
-    private void sort(int port, Map<String, Set<String>> routes, Operations table, List<Call> served, List<Call> others) {
+    private void sort(
+            int port, Map<String, Set<String>> routes, Operations table, List<Call> served, List<Call> others) {
         Set<Object> unrouted = new HashSet<>(table.all());
         routes.forEach((template, methods) -> {
             for (String path : paths(template)) {
@@ -311,7 +314,9 @@ class RightsApiTest {
             for (Call call : served) {
                 asked.clear();
                 send(Who.ADMINISTRATOR, call.with("any"));
-                queries.put(call, asked.stream().map(RightsApiTest::switchedOn).collect(Collectors.toCollection(TreeSet::new)));
+                queries.put(
+                        call,
+                        asked.stream().map(RightsApiTest::switchedOn).collect(Collectors.toCollection(TreeSet::new)));
             }
         } finally {
             spy.remove();
@@ -326,12 +331,13 @@ class RightsApiTest {
     }
 
     private static String switchedOn(String parameter) {
-        return parameter + "=" + switch (parameter) {
-            case "consistency" -> "stale";
-            case "incarnation", "revoke" -> "1";
-            case "instance" -> "11111111-2222-4333-8444-555555555555";
-            default -> "true";
-        };
+        return parameter + "="
+                + switch (parameter) {
+                    case "consistency" -> "stale";
+                    case "incarnation", "revoke" -> "1";
+                    case "instance" -> "11111111-2222-4333-8444-555555555555";
+                    default -> "true";
+                };
     }
 
     /** Handlers don't declare their parameters, so this notes the names that they ask for. */

@@ -2,6 +2,7 @@ package io.groupmembership.node.api;
 
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.node.NodeSettings;
+import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.monitor.MemberKeys;
@@ -21,6 +22,13 @@ public class IdentityInMemory {
     @Singleton
     NodeTls tls(NodeSettings settings) {
         return NodeTls.of(settings.tlsDir());
+    }
+
+    /** That of a node, not of the tests' process. */
+    @Produces
+    @Singleton
+    HttpMemory httpMemory() {
+        return HttpMemory.of(512 << 20, 256 << 20);
     }
 
     /** The usual one. */

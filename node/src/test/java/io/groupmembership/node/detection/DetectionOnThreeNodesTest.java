@@ -166,13 +166,14 @@ class DetectionOnThreeNodesTest {
     void theRemovalOfAMemberWithThreeSeatsHasTheCauseThatTheLeaderKnows() {
         untilAllAreLive();
         Evidence.Probe cause = new Evidence.Probe("node-1", "pod", "its pod was deleted");
-        nodes.values().forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Target(
-                target.group(),
-                target.memberId(),
-                target.incarnation(),
-                target.assignmentEpoch(),
-                target.reason(),
-                new Evidence(-1, List.of(cause), Map.of()))));
+        nodes.values()
+                .forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Target(
+                        target.group(),
+                        target.memberId(),
+                        target.incarnation(),
+                        target.assignmentEpoch(),
+                        target.reason(),
+                        new Evidence(-1, List.of(cause), Map.of()))));
         RaftNode raft = cluster.node(cluster.leader());
         UUID instance = AgentInstance.of(Machine.UNKNOWN, UUID.randomUUID());
         MemberSpec agent = MemberSpec.of("a", "h:1", HeartbeatMode.UDP, "h:1", Optional.of(instance), Map.of());
@@ -185,13 +186,18 @@ class DetectionOnThreeNodesTest {
         Command.Target target = target("a");
 
         await().atMost(TestCluster.PATIENCE).until(() -> {
-            node("node-1").talk.seats(Member.THREE_SEATS.stream()
-                    .map(seat -> new PeerMessage.SeatReport(seat, PeerMessage.SeatState.EXPIRED, target))
-                    .toList());
+            node("node-1")
+                    .talk
+                    .seats(Member.THREE_SEATS.stream()
+                            .map(seat -> new PeerMessage.SeatReport(seat, PeerMessage.SeatState.EXPIRED, target))
+                            .toList());
             return raft.read(state -> state.removal(GROUP, "a")).isPresent();
         });
 
-        assertThat(raft.read(state -> state.removal(GROUP, "a")).orElseThrow().evidence().probes())
+        assertThat(raft.read(state -> state.removal(GROUP, "a"))
+                        .orElseThrow()
+                        .evidence()
+                        .probes())
                 .containsExactly(cause);
     }
 

@@ -1,11 +1,14 @@
 package io.groupmembership.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.BatchJoinRequest;
 import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.api.ShardReport;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
@@ -19,6 +22,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StrictJsonTest {
+    @Test
+    void theLargestRequestIsParsedButNoBodyWithMoreTokens() {
+        assertThat(released("{\"shard\":1,\"token\":1}", Limits.SHARDS).released())
+                .hasSize(Limits.SHARDS);
+        assertThatThrownBy(() -> released("{}", 1_000_000)).isInstanceOf(ProblemException.class);
+    }
+
+    private static ShardReport released(String entry, int times) {
+        String json = "{\"capacity\":1,\"released\":[" + (entry + ",").repeat(times - 1) + entry + "]}";
+        return StrictJson.read(json.getBytes(StandardCharsets.UTF_8), ShardReport.class);
+    }
+
     @Test
     void aValidRequestIsReadExactly() {
         JoinRequest request = StrictJson.read(

@@ -10,6 +10,7 @@ import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Request;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
+import io.groupmembership.node.api.RawHttp;
 import io.groupmembership.node.watch.EventClient.Stream;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.test.junit.QuarkusTest;
@@ -17,8 +18,6 @@ import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
 import jakarta.inject.Inject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -146,34 +145,29 @@ class KeyWatchApiTest {
     }
 
     @Test
-    void readersThatStallAreDisconnectedWhenTheyHoldUpOthers() throws IOException {
-        int readers = (int) (KeyWatchers.MAX_UNSENT_BYTES / Limits.VALUE_BYTES);
-        for (int i = 0; i < 10; i++) {
-            apply(large("large/" + i));
-        }
-        List<Socket> stalled = new ArrayList<>();
+    void stuckWatchersOfOneKeyShareItsEventAndHoldUpNobody() throws IOException {
+        int readers = 200;
+        Stream healthy = watch("/small?watch=true");
+        Stream ofTheSameKey = watch("/large?watch=true");
+        List<Socket> stuck = new ArrayList<>();
         try {
-            Stream healthy = watch("/small?watch=true");
             for (int i = 0; i < readers; i++) {
-                Socket socket = new Socket();
-                stalled.add(socket);
-                socket.setReceiveBufferSize(4_096);
-                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), RestAssured.port));
-                socket.getOutputStream()
-                        .write(("GET " + keys + "?watch=true HTTP/1.1\r\nHost: test\r\n\r\n")
-                                .getBytes(StandardCharsets.US_ASCII));
-            }
-            for (Socket socket : stalled) {
-                socket.setSoTimeout((int) LIMIT.toMillis());
-                assertThat(socket.getInputStream().read()).isEqualTo('H');
+                stuck.add(RawHttp.send(RestAssured.port, "GET " + keys + "/large?watch=true HTTP/1.1"));
+                assertThat(RawHttp.status(stuck.getLast())).isEqualTo(200);
             }
 
-            await().atMost(LIMIT).until(() -> stats.watchers() <= readers);
+            // more than the sockets take
+            for (int i = 1; i <= 8; i++) {
+                apply(large("large"));
+                int events = 2 + i;
+                await().atMost(LIMIT).until(() -> ofTheSameKey.events.size() == events);
+            }
             apply(put("small", ""));
 
             awaitEvents(healthy, "reset", "synced", "put");
+            assertThat(stats.watchers()).as("nobody had to make room").isEqualTo(readers + 2);
         } finally {
-            for (Socket socket : stalled) {
+            for (Socket socket : stuck) {
                 socket.close();
             }
         }

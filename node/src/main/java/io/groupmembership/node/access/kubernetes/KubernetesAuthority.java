@@ -1,5 +1,6 @@
 package io.groupmembership.node.access.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.AccessPolicy;
 import io.groupmembership.node.access.Attributes;
@@ -26,17 +27,15 @@ public final class KubernetesAuthority implements Authority {
     private static final Duration HOLDS = Duration.ofSeconds(10);
     private static final Duration REFUSED = Duration.ofSeconds(3);
     private static final Duration UNKNOWN = Duration.ofSeconds(1);
-    private static final int MAX_ANSWERS = 8_192;
+    private static final int MAX_ANSWERS = 4_096;
     private static final int MAX_TOKEN_CHARACTERS = 8_192;
 
     /** The syntax of service account tokens (RFC 7515); other tokens are refused without a call. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
 
-    private record Wish(String callerId, Set<String> groups, Attributes wanted) {}
-
     private final ApiServer server;
     private final QuestionCache<String, Authentication> callers;
-    private final QuestionCache<Wish, AccessDecision> decisions;
+    private final QuestionCache<String, AccessDecision> decisions;
     private final QuestionCache<String, AccessDecision> namespaces;
     private final QuestionCache<Pod, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
@@ -72,7 +71,7 @@ public final class KubernetesAuthority implements Authority {
                 clock);
     }
 
-    private static <Q> QuestionCache<Q, AccessDecision> decisions(LongSupplier clock) {
+    private static QuestionCache<String, AccessDecision> decisions(LongSupplier clock) {
         return new QuestionCache<>(
                 MAX_ANSWERS,
                 answer -> answer instanceof AccessDecision.Allow,
@@ -112,11 +111,11 @@ public final class KubernetesAuthority implements Authority {
 
     @Override
     public CompletableFuture<AccessDecision> decide(Caller caller, Attributes wanted) {
+        // a hash, because the names in a path are not validated yet, and may have kilobytes
+        JsonNode review = Questions.subjectAccessReview(caller, scoped(wanted));
         return decisions.ask(
-                new Wish(caller.id(), caller.groups(), wanted),
-                () -> server.post(
-                                "/apis/authorization.k8s.io/v1/subjectaccessreviews",
-                                Questions.subjectAccessReview(caller, scoped(wanted)))
+                AccessPolicy.sha256(review.toString()),
+                () -> server.post("/apis/authorization.k8s.io/v1/subjectaccessreviews", review)
                         .thenApply(Questions::decision));
     }
 

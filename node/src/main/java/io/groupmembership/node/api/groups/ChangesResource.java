@@ -49,7 +49,10 @@ public class ChangesResource {
         List<RecentChanges.Change> changes = recent.newestFirst();
         return LargeAnswers.of(
                 http,
-                bodies.unshared(changes.size(), json -> StrictJson.mapper().writeValue(json, answer(changes))));
+                bodies.unshared(
+                        changes.size(),
+                        EncodedBodies.REFERENCE_BYTES,
+                        json -> StrictJson.mapper().writeValue(json, answer(changes))));
     }
 
     private static Changes answer(List<RecentChanges.Change> changes) {

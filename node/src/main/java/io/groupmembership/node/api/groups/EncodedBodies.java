@@ -3,13 +3,16 @@ package io.groupmembership.node.api.groups;
 import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.groupmembership.membership.Member;
+import io.groupmembership.membership.GroupView;
 import io.groupmembership.node.http.EncodedBody;
-import io.groupmembership.node.http.SharedBytes;
+import io.groupmembership.node.http.HttpMemory;
+import io.groupmembership.node.http.Quota;
+import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.impl.BufferImpl;
 import jakarta.annotation.PreDestroy;
@@ -17,40 +20,47 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Writes JSON that may be large. Small answers are encoded at once. Large ones are encoded on separate threads into
- * memory outside the heap, which is sent without a copy. Concurrent requests for the same JSON share one encoding.
- *
- * <p>The memory for large bodies is bounded: a client that reads slowly holds one of them, and many such clients must
- * not exhaust the node's memory. Above the bound, callers get an {@link OverloadedException}.
+ * Writes JSON that may be large, into {@link SharedBuffers}. Small answers are encoded at once, and large ones on separate
+ * threads. Concurrent requests for the same JSON share one encoding. If there is no room for an answer, or for what it
+ * is made from while it waits, its future fails with an {@link OverloadedException}.
  */
 @ApplicationScoped
 public class EncodedBodies {
     /** Up to this many items are encoded by the caller, which takes about ten microseconds. */
     static final int FEW_ITEMS = 64;
 
-    private static final long SHARED_MILLIS = 2_000;
-    private static final int BYTES_AN_ITEM = 192;
-    private static final long MAX_BYTES = 512L * 1024 * 1024;
+    /** What an item costs while it waits, if it is an object of the state. */
+    public static final int REFERENCE_BYTES = 4;
 
+    private static final long KEPT_MILLIS = 2_000;
+    private static final int BYTES_AN_ITEM = 192;
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private final Vertx vertx;
+    private final SharedBuffers buffers;
+    private final HttpMemory memory;
     private final ExecutorService encoders = Executors.newFixedThreadPool(
             2, Thread.ofPlatform().daemon().name("gm-encode-", 0).factory());
-    private final ConcurrentHashMap<Object, CompletableFuture<SharedBytes>> shared = new ConcurrentHashMap<>();
-    private final AtomicLong reservedBytes = new AtomicLong();
-    private final long mostBytes = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 2);
 
-    EncodedBodies(Vertx vertx) {
+    /** The requests for each JSON that is being encoded. Only the first one's content is kept. */
+    private final Map<Object, List<CompletableFuture<EncodedBody>>> waiting = new HashMap<>();
+
+    EncodedBodies(Vertx vertx, SharedBuffers buffers, HttpMemory memory) {
         this.vertx = vertx;
+        this.buffers = buffers;
+        this.memory = memory;
     }
 
     /** Writes one JSON value. */
@@ -59,43 +69,30 @@ public class EncodedBodies {
         void write(JsonGenerator json) throws IOException;
     }
 
-    /** The JSON of a view. Concurrent requests for the same view share the bytes. */
+    /** The JSON of a view. */
     public CompletableFuture<EncodedBody> view(ViewReading reading) {
-        record Key(Object group, long view, long assignmentGeneration) {}
-        return encode(
-                new Key(reading.view().group(), reading.view().view(), reading.assignmentGeneration()),
-                reading.view().members().size(),
-                json -> ViewJson.writeView(json, reading.view(), reading.monitors()));
+        return view(reading, MetadataFilter.EVERYONE);
     }
 
     /** The JSON of a view with the selected members only. */
     public CompletableFuture<EncodedBody> view(ViewReading reading, MetadataFilter filter) {
-        record SelectionKey(Object group, long view, long assignmentGeneration, MetadataFilter filter) {}
-        if (filter.selectsEveryone()) {
-            return view(reading);
-        }
-        return members(reading, filter)
-                .thenCompose(members -> encode(
-                        new SelectionKey(
-                                reading.view().group(), reading.view().view(), reading.assignmentGeneration(), filter),
-                        members.size(),
-                        json -> ViewJson.writeView(json, reading.view(), members, reading.monitors())));
+        record Key(Object group, long view, long assignmentGeneration, MetadataFilter filter) {}
+        GroupView view = reading.view();
+        return encode(
+                new Key(view.group(), view.view(), reading.assignmentGeneration(), filter),
+                view.members().size(),
+                json -> ViewJson.writeView(json, view, filter.select(view.members()), reading.monitors()));
     }
 
-    /** The selected members of a view. A large group is searched on the threads that encode, never on an event loop. */
-    CompletableFuture<List<Member>> members(ViewReading reading, MetadataFilter filter) {
-        List<Member> all = reading.view().members();
-        if (filter.selectsEveryone()) {
-            return CompletableFuture.completedFuture(all);
-        }
-        return all.size() <= FEW_ITEMS
-                ? CompletableFuture.completedFuture(filter.select(all))
-                : CompletableFuture.supplyAsync(() -> filter.select(all), encoders);
-    }
-
-    /** JSON that is not shared. */
-    public CompletableFuture<EncodedBody> unshared(int items, Content content) {
-        return encode(new Object(), items, content);
+    /**
+     * JSON that is not shared.
+     *
+     * @param itemBytes the heap that the content holds for each item, beyond the state
+     */
+    public CompletableFuture<EncodedBody> unshared(int items, int itemBytes, Content content) {
+        return items <= FEW_ITEMS
+                ? encodeHere(new Object(), items, content)
+                : encodeApart(new Object(), (long) items * itemBytes, content);
     }
 
     /**
@@ -103,89 +100,84 @@ public class EncodedBodies {
      *
      * @param key equal keys mean equal bytes
      * @param items about how many members the JSON has
-     * @return completes with a body that the caller holds, or with an {@link OverloadedException}
+     * @return completes with a body that the caller holds
      */
     public CompletableFuture<EncodedBody> encode(Object key, int items, Content content) {
         if (items <= FEW_ITEMS) {
-            ByteBuf few = write(Unpooled.buffer(256 + items * BYTES_AN_ITEM), content);
-            return CompletableFuture.completedFuture(
-                    new EncodedBody(new SharedBytes(BufferImpl.buffer(few), EncodedBodies::nothing)));
+            return encodeHere(key, items, content);
         }
-        CompletableFuture<SharedBytes> mine = new CompletableFuture<>();
-        CompletableFuture<SharedBytes> earlier = shared.putIfAbsent(key, mine);
-        if (earlier == null) {
-            encodeApart(key, items, content, mine);
-        }
-        return (earlier == null ? mine : earlier)
-                .thenCompose(bytes -> bytes.retain()
-                        ? CompletableFuture.completedFuture(new EncodedBody(bytes))
-                        : encode(key, items, content));
-    }
-
-    private static void nothing() {}
-
-    private void encodeApart(Object key, int items, Content content, CompletableFuture<SharedBytes> result) {
-        long estimate = 256L + (long) items * BYTES_AN_ITEM;
-        try {
-            if (reservedBytes.addAndGet(estimate) > mostBytes) {
-                throw new OverloadedException("too many large answers are waiting for slow clients: try again later");
+        CompletableFuture<EncodedBody> mine = new CompletableFuture<>();
+        synchronized (waiting) {
+            Optional<EncodedBody> known = buffers.find(key);
+            if (known.isPresent()) {
+                return CompletableFuture.completedFuture(known.get());
             }
-            encoders.execute(() -> {
-                try {
-                    share(key, result, encodeOutsideTheHeap(estimate, content));
-                } catch (RuntimeException | Error e) {
-                    giveUp(key, estimate, result, e);
-                }
-            });
-        } catch (RuntimeException e) {
-            giveUp(key, estimate, result, e);
+            List<CompletableFuture<EncodedBody>> requests = waiting.computeIfAbsent(key, _ -> new ArrayList<>());
+            requests.add(mine);
+            if (requests.size() > 1) {
+                return mine;
+            }
+        }
+        Future.fromCompletionStage(encodeApart(key, (long) items * REFERENCE_BYTES, content))
+                .onSuccess(body -> handOut(key, body))
+                .onFailure(failure -> requests(key).forEach(request -> request.completeExceptionally(failure)));
+        return mine;
+    }
+
+    /** Keeps the bytes for later requests too, unless room is scarce. */
+    private void handOut(Object key, EncodedBody body) {
+        requests(key).forEach(request -> request.complete(body.another()));
+        if (reservedBytes() < memory.answers().limit() / 2) {
+            vertx.setTimer(KEPT_MILLIS, _ -> body.release());
+        } else {
+            body.release();
         }
     }
 
-    /** The table holds the bytes too, until they expire. */
-    private void share(Object key, CompletableFuture<SharedBytes> result, SharedBytes bytes) {
-        vertx.setTimer(SHARED_MILLIS, timer -> {
-            shared.remove(key, result);
-            bytes.release();
-        });
-        result.complete(bytes);
+    private List<CompletableFuture<EncodedBody>> requests(Object key) {
+        synchronized (waiting) {
+            return Objects.requireNonNull(waiting.remove(key));
+        }
     }
 
-    private void giveUp(Object key, long estimate, CompletableFuture<SharedBytes> result, Throwable failure) {
-        reservedBytes.addAndGet(-estimate);
-        shared.remove(key, result);
-        result.completeExceptionally(failure);
-    }
-
-    private SharedBytes encodeOutsideTheHeap(long estimate, Content content) {
-        ByteBuf bytes = Unpooled.directBuffer((int) Math.min(estimate, Integer.MAX_VALUE / 2));
+    private CompletableFuture<EncodedBody> encodeHere(Object key, int items, Content content) {
+        ByteBuf few = Unpooled.buffer(256 + items * BYTES_AN_ITEM);
+        write(new ByteBufOutputStream(few), content);
         try {
-            write(bytes, content);
-        } catch (RuntimeException | Error e) {
-            bytes.release();
-            throw e;
+            return CompletableFuture.completedFuture(buffers.share(key, BufferImpl.buffer(few)));
+        } catch (OverloadedException e) {
+            return CompletableFuture.failedFuture(e);
         }
-        long excess = bytes.capacity() - estimate;
-        reservedBytes.addAndGet(excess);
-        return new SharedBytes(BufferImpl.buffer(bytes), () -> {
-            bytes.release();
-            reservedBytes.addAndGet(-estimate - excess);
-        });
     }
 
-    private static ByteBuf write(ByteBuf bytes, Content content) {
-        try (JsonGenerator json =
-                FACTORY.createGenerator((OutputStream) new ByteBufOutputStream(bytes), JsonEncoding.UTF8)) {
+    private CompletableFuture<EncodedBody> encodeApart(Object key, long heldBytes, Content content) {
+        Quota readings = memory.readings();
+        // a single reading is never too large: it is a small part of the state's own size
+        long bytes = Math.min(heldBytes, readings.limit() / 2);
+        if (!readings.tryTake(bytes)) {
+            return CompletableFuture.failedFuture(
+                    new OverloadedException("too many large answers are waiting to be encoded: try again later"));
+        }
+        try {
+            return CompletableFuture.supplyAsync(() -> buffers.write(key, out -> write(out, content)), encoders)
+                    .whenComplete((_, _) -> readings.giveBack(bytes));
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static void write(OutputStream out, Content content) {
+        try (JsonGenerator json = FACTORY.createGenerator(out, JsonEncoding.UTF8)) {
             content.write(json);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            // the mapper wraps what the stream throws
+            throw e.getCause() instanceof OverloadedException noRoom ? noRoom : new UncheckedIOException(e);
         }
-        return bytes;
     }
 
     /** The bytes that large bodies use now. */
     public long reservedBytes() {
-        return reservedBytes.get();
+        return memory.answers().used();
     }
 
     @PreDestroy

@@ -26,6 +26,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
 public class GroupsResource {
+    /** The heap of one group of the answer. */
+    private static final int GROUP_BYTES = 256;
+
     private final Reads reads;
     private final EncodedBodies bodies;
 
@@ -49,6 +52,7 @@ public class GroupsResource {
                 reads.read(http, GroupsResource::groups)
                         .thenCompose(groups -> bodies.unshared(
                                 groups.groups().size(),
+                                GROUP_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, groups))));
     }
 

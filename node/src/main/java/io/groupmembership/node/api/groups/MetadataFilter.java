@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record MetadataFilter(List<String> terms) {
     public static final String PARAMETER = "metadata";
 
-    private static final MetadataFilter EVERYONE = new MetadataFilter(List.of());
+    static final MetadataFilter EVERYONE = new MetadataFilter(List.of());
 
     /** The filter of a request. Throws a problem that names the parameter if a term can't match any member. */
     public static MetadataFilter of(RoutingContext http) {
@@ -47,7 +47,9 @@ public record MetadataFilter(List<String> terms) {
 
     /** The members that match, in the same order. */
     public List<Member> select(List<Member> members) {
-        return members.stream().filter(this::matches).toList();
+        return selectsEveryone()
+                ? members
+                : members.stream().filter(this::matches).toList();
     }
 
     /**

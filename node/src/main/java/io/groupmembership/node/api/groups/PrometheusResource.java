@@ -92,10 +92,10 @@ public class PrometheusResource {
         return LargeAnswers.of(
                 http,
                 reads.read(http, state -> ViewReading.of(state, group))
-                        .thenCompose(reading -> bodies.members(reading, filter))
-                        .thenCompose(members -> bodies.unshared(members.size(), json -> {
+                        .thenApply(reading -> reading.view().members())
+                        .thenCompose(members -> bodies.unshared(members.size(), EncodedBodies.REFERENCE_BYTES, json -> {
                             json.writeStartArray();
-                            for (Member member : members) {
+                            for (Member member : filter.select(members)) {
                                 if (!failsItsCheck(member)) {
                                     write(json, group, member);
                                 }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.groups;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.node.api.state.Reads;
@@ -18,6 +19,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
@@ -75,7 +77,7 @@ public class RemovalsResource {
                 http,
                 reads.read(http, state -> state.removals(group, sinceMillis))
                         .thenCompose(records -> bodies.unshared(
-                                records.size(), json -> StrictJson.mapper().writeValue(json, removals(records)))));
+                                records.size(), EncodedBodies.REFERENCE_BYTES, json -> write(json, records))));
     }
 
     private static long millis(String since) {
@@ -86,8 +88,15 @@ public class RemovalsResource {
         }
     }
 
-    private static Removals removals(List<RemovalRecord> records) {
-        return new Removals(records.stream().map(RemovalsResource::removed).toList());
+    /** Writes {@link Removals} one by one: all of them as objects would take megabytes. */
+    private static void write(JsonGenerator json, List<RemovalRecord> records) throws IOException {
+        json.writeStartObject();
+        json.writeArrayFieldStart("removals");
+        for (RemovalRecord record : records) {
+            StrictJson.mapper().writeValue(json, removed(record));
+        }
+        json.writeEndArray();
+        json.writeEndObject();
     }
 
     private static Removals.Removed removed(RemovalRecord record) {

@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "shards", description = "Work that is divided among the members of a group")
 public class ShardsResource {
+    /** The heap of a taker, or of the owners and heirs of 16 shards. */
+    private static final int ITEM_BYTES = 256;
+
     private final Reads reads;
     private final Writes writes;
     private final EncodedBodies bodies;
@@ -91,6 +94,7 @@ public class ShardsResource {
                 reads.read(http, state -> state.shards(group).orElse(ShardMap.NONE))
                         .thenCompose(map -> bodies.unshared(
                                 map.summary().takers().size() + map.summary().count() / 16,
+                                ITEM_BYTES,
                                 json -> StrictJson.mapper()
                                         .writeValue(json, map.describe(System.currentTimeMillis())))));
     }

@@ -3,11 +3,16 @@ package io.groupmembership.node.api.keys;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.KvEntry;
 import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.http.Answers;
+import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.EntityTags;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.protocol.api.KeyVersion;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.buffer.impl.BufferImpl;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -18,6 +23,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
@@ -36,10 +42,15 @@ public class KeyValueResource {
     public static final String KEY = "/{key:.+}";
     private static final String IF_NONE_MATCH = "If-None-Match";
 
+    /** A connection copies a value of up to this size, which is quicker than sharing it. */
+    private static final int COPIED_BYTES = 16 * 1024;
+
     private final Reads reads;
     private final KeyWrites writes;
+    private final SharedBuffers buffers;
 
-    KeyValueResource(Reads reads, KeyWrites writes) {
+    KeyValueResource(Reads reads, KeyWrites writes, SharedBuffers buffers) {
+        this.buffers = buffers;
         this.reads = reads;
         this.writes = writes;
     }
@@ -67,16 +78,33 @@ public class KeyValueResource {
         KeyParameters.refuseMistakenConditions(http);
         KvCondition condition =
                 EntityTags.condition(Optional.empty(), RequestHeaders.single(http.request(), IF_NONE_MATCH));
-        return reads.lookUp(http, state -> state.kv(storeKey))
-                .thenApply(found -> answer(
-                        found.orElseThrow(() -> Problems.notFound("key-not-found", "the key does not exist")),
-                        condition));
+        var loop = http.vertx().getOrCreateContext();
+        return reads.lookUp(http, state -> state.kv(storeKey)).thenCompose(found -> {
+            KvEntry entry = found.orElseThrow(() -> Problems.notFound("key-not-found", "the key does not exist"));
+            if (!condition.holds(entry.version())) {
+                return CompletableFuture.completedFuture(tagged(Response.notModified(), entry));
+            }
+            return entry.value().length <= COPIED_BYTES
+                    ? CompletableFuture.completedFuture(answer(entry.value(), entry))
+                    : CompletableFuture.supplyAsync(
+                            () -> answer(shared(storeKey, entry, http), entry),
+                            task -> loop.runOnContext(_ -> task.run()));
+        });
     }
 
-    private static Response answer(KvEntry entry, KvCondition condition) {
-        Response.ResponseBuilder answer = condition.holds(entry.version())
-                ? Response.ok(entry.value(), MediaType.APPLICATION_OCTET_STREAM_TYPE)
-                : Response.notModified();
+    private EncodedBody shared(String storeKey, KvEntry entry, RoutingContext http) {
+        record Value(String key, long version) {}
+        EncodedBody body = buffers.share(
+                new Value(storeKey, entry.version()), BufferImpl.buffer(Unpooled.wrappedBuffer(entry.value())));
+        Answers.whenOver(http, body::release);
+        return body;
+    }
+
+    private static Response answer(Object value, KvEntry entry) {
+        return tagged(Response.ok(value, MediaType.APPLICATION_OCTET_STREAM_TYPE), entry);
+    }
+
+    private static Response tagged(Response.ResponseBuilder answer, KvEntry entry) {
         return answer.header("ETag", EntityTags.of(entry.version())).build();
     }
 

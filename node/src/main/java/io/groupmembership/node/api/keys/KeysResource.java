@@ -1,10 +1,13 @@
 package io.groupmembership.node.api.keys;
 
 import io.groupmembership.membership.KvEntry;
+import io.groupmembership.node.api.groups.EncodedBodies;
 import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.Keys;
 import io.vertx.ext.web.RoutingContext;
@@ -14,6 +17,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +42,14 @@ public class KeysResource {
     /** The limit on the values of one answer; more than the largest value. */
     private static final int MOST_VALUE_BYTES = 1024 * 1024;
 
-    private final Reads reads;
+    /** The heap of one key that was found. */
+    private static final int FOUND_BYTES = 32;
 
-    KeysResource(Reads reads) {
+    private final Reads reads;
+    private final EncodedBodies bodies;
+
+    KeysResource(Reads reads, EncodedBodies bodies) {
+        this.bodies = bodies;
         this.reads = reads;
     }
 
@@ -69,7 +78,7 @@ public class KeysResource {
             responseCode = "200",
             description = "The keys",
             content = @Content(schema = @Schema(implementation = Keys.class)))
-    public CompletionStage<Keys> keys(@PathParam("namespace") String name, @Context RoutingContext http) {
+    public CompletionStage<Response> keys(@PathParam("namespace") String name, @Context RoutingContext http) {
         String namespace = ResourceNames.namespace(name) + "/";
         String prefix = KeyParameters.prefix(http);
         String after = QueryParameters.single(http, "after").orElse("");
@@ -79,10 +88,16 @@ public class KeysResource {
                 throw Problems.invalidParameter("after", phrase);
             });
         }
-        return reads.read(
-                        http,
-                        state -> state.keys(namespace + prefix, after.isEmpty() ? "" : namespace + after, MOST + 1))
-                .thenApply(found -> page(name, found, values));
+        return LargeAnswers.of(
+                http,
+                reads.read(
+                                http,
+                                state -> state.keys(
+                                        namespace + prefix, after.isEmpty() ? "" : namespace + after, MOST + 1))
+                        .thenCompose(found -> bodies.unshared(
+                                found.size(),
+                                FOUND_BYTES,
+                                json -> StrictJson.mapper().writeValue(json, page(name, found, values)))));
     }
 
     private static Keys page(String namespace, List<Map.Entry<String, KvEntry>> found, boolean values) {

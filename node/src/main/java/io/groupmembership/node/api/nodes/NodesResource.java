@@ -49,6 +49,9 @@ public class NodesResource {
     /** Short, because callers use this request to see whether a node has a majority. */
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(300);
 
+    /** The heap of one {@link Monitored} in its list. */
+    private static final int MONITORED_BYTES = 24;
+
     private final Reads reads;
     private final Replica replica;
     private final EncodedBodies bodies;
@@ -147,6 +150,7 @@ public class NodesResource {
                 reads.read(http, state -> monitoredBy(state, id))
                         .thenCompose(monitored -> bodies.unshared(
                                 monitored.size(),
+                                MONITORED_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, answer(id, monitored)))));
     }
 

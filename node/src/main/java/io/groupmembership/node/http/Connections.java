@@ -1,0 +1,189 @@
+package io.groupmembership.node.http;
+
+import io.groupmembership.node.OpenFiles;
+import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.tls.NodeTls;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.quarkus.vertx.http.HttpServerStart;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.impl.VertxInternal;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Limits the number and the heap of the connections of each port, and gives each an {@link Outbox}. If a port is full,
+ * its idle connections make room, so that a member can still leave or hand over.
+ */
+@Singleton
+public final class Connections {
+    /** Above the limit for streams, so that a client over that limit gets an answer that says so. */
+    private static final int MAX_OF_CLIENTS = 24_000;
+
+    private static final int MAX_OF_ADMINISTRATORS = 128;
+    private static final long BYTES_OF_ADMINISTRATORS = 3L << 20;
+
+    /** A younger connection may be about to send its request. */
+    private static final Duration IDLE = Duration.ofSeconds(1);
+
+    /** Finding idle connections visits all, so it is done rarely, and closes many. */
+    private static final Duration SEARCH_PAUSE = Duration.ofMillis(100);
+
+    private final SlowReaders slowReaders;
+    private final NodeTls tls;
+    private final int adminPort;
+    private final Port clients;
+    private final Port administrators = new Port(MAX_OF_ADMINISTRATORS, new Quota(BYTES_OF_ADMINISTRATORS));
+
+    Connections(HttpMemory memory, SlowReaders slowReaders, NodeTls tls, NodeIdentity identity) {
+        this.slowReaders = slowReaders;
+        this.tls = tls;
+        this.adminPort = identity.self().adminPort();
+        this.clients =
+                new Port(Math.min(MAX_OF_CLIENTS, OpenFiles.ofThisProcess().ofClients()), memory.connections());
+    }
+
+    /** The heap that the connection of this request needs. */
+    public static long bytesOf(HttpServerRequest request) {
+        return Connection.baseBytes(request.isSSL()) + Connection.headBytes(request.uri(), request.headers());
+    }
+
+    /** Quarkus has no hook for new connections, so this finds the listening sockets of both ports. */
+    void install(@ObservesAsync HttpServerStart event, Vertx vertx) {
+        VertxInternal loops = (VertxInternal) vertx;
+        forEachChannel(loops.getAcceptorEventLoopGroup(), listener -> {
+            Port port = ((InetSocketAddress) listener.localAddress()).getPort() == adminPort ? administrators : clients;
+            listener.pipeline().addFirst(new Acceptor(port));
+            forEachChannel(loops.getEventLoopGroup(), earlier -> {
+                if (listener.equals(earlier.parent()) && earlier.pipeline().get(Outbox.class) == null) {
+                    admit(port, earlier)
+                            .ifPresentOrElse(one -> one.install(slowReaders), () -> Connection.abort(earlier));
+                }
+            });
+        });
+    }
+
+    private static void forEachChannel(EventLoopGroup loops, Consumer<Channel> visitor) {
+        for (EventExecutor loop : loops) {
+            loop.execute(() -> {
+                List<Channel> channels = new ArrayList<>();
+                ((SingleThreadEventLoop) loop).registeredChannelsIterator().forEachRemaining(channels::add);
+                channels.stream().filter(Channel::isActive).forEach(visitor);
+            });
+        }
+    }
+
+    private Optional<Connection> admit(Port port, Channel channel) {
+        Connection connection = new Connection(channel, port, tls.isOn());
+        if (!port.add(connection, Connection.baseBytes(tls.isOn()))) {
+            return Optional.empty();
+        }
+        var _ = channel.closeFuture().addListener(_ -> port.remove(connection));
+        return Optional.of(connection);
+    }
+
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final Port port;
+
+        Acceptor(Port port) {
+            this.port = port;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext listener, Object accepted) {
+            Channel channel = (Channel) accepted;
+            Optional<Connection> connection = admit(port, channel);
+            if (connection.isEmpty()) {
+                channel.unsafe().closeForcibly();
+                return;
+            }
+            channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelActive(ChannelHandlerContext context) {
+                    connection.get().install(slowReaders);
+                    context.fireChannelActive().pipeline().remove(this);
+                }
+            });
+            listener.fireChannelRead(channel);
+        }
+    }
+
+    /** The connections of one port, and the bytes of each. Thread-safe. */
+    static final class Port {
+        private final int most;
+        private final Quota quota;
+        private final Map<Connection, Long> charged = new HashMap<>();
+        private long searchedNanos = System.nanoTime() - SEARCH_PAUSE.toNanos();
+
+        Port(int most, Quota quota) {
+            this.most = most;
+            this.quota = quota;
+        }
+
+        synchronized boolean add(Connection connection, long bytes) {
+            if (charged.size() >= most) {
+                closeIdle(connection);
+            }
+            return charged.size() < most && take(connection, 0, bytes);
+        }
+
+        /** False if the connection must be closed. */
+        synchronized boolean charge(Connection connection, long bytes) {
+            Long before = charged.get(connection);
+            return before == null || take(connection, before, bytes);
+        }
+
+        private boolean take(Connection connection, long before, long bytes) {
+            if (!quota.tryTake(bytes - before)) {
+                closeIdle(connection);
+                if (!quota.tryTake(bytes - before)) {
+                    remove(connection);
+                    return false;
+                }
+            }
+            charged.put(connection, bytes);
+            return true;
+        }
+
+        synchronized void remove(Connection connection) {
+            Long bytes = charged.remove(connection);
+            if (bytes != null) {
+                quota.giveBack(bytes);
+            }
+        }
+
+        /** Closes up to an eighth of all connections, the longest idle first. */
+        private void closeIdle(Connection spared) {
+            record Idle(Connection connection, long nanos) {}
+            long nowNanos = System.nanoTime();
+            if (nowNanos - searchedNanos < SEARCH_PAUSE.toNanos()) {
+                return;
+            }
+            searchedNanos = nowNanos;
+            List<Idle> idle = charged.keySet().stream()
+                    .map(one -> new Idle(one, one.expendableNanos(nowNanos)))
+                    .filter(one -> one.nanos > IDLE.toNanos() && !one.connection.equals(spared))
+                    .sorted(Comparator.comparingLong(Idle::nanos).reversed())
+                    .limit(charged.size() / 8 + 1)
+                    .toList();
+            for (Idle one : idle) {
+                remove(one.connection);
+                Connection.abort(one.connection.channel());
+            }
+        }
+    }
+}

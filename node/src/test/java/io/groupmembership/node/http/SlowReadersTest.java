@@ -1,0 +1,47 @@
+package io.groupmembership.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SlowReadersTest {
+    private final HttpMemory memory = HttpMemory.of(512 << 20, 256 << 20);
+    private final SlowReaders readers = new SlowReaders(memory);
+    private final long half = memory.unsent().limit() / 2;
+    private final EmbeddedChannel first = new EmbeddedChannel();
+    private final EmbeddedChannel second = new EmbeddedChannel();
+    private final EmbeddedChannel third = new EmbeddedChannel();
+
+    @Test
+    void theConnectionThatHasTakenNothingForTheLongestTimeMakesRoom() {
+        readers.waits(first, half, false, false);
+        readers.waits(second, half, false, false);
+        readers.waits(first, half, false, true);
+
+        readers.waits(third, 1, false, false);
+
+        assertThat(open()).containsExactly(first, third);
+        assertThat(memory.unsent().used()).isEqualTo(half + 1);
+    }
+
+    @Test
+    void aConnectionThatHoldsMoreAndMoreIsClosedItself() {
+        readers.waits(first, half, false, false);
+        readers.waits(second, half, false, false);
+
+        readers.waits(first, half + 1, false, false);
+
+        assertThat(open()).containsExactly(second, third);
+        readers.forget(first);
+        readers.forget(second);
+        assertThat(memory.unsent().used()).isZero();
+    }
+
+    private List<EmbeddedChannel> open() {
+        List<EmbeddedChannel> all = List.of(first, second, third);
+        all.forEach(EmbeddedChannel::runPendingTasks);
+        return all.stream().filter(EmbeddedChannel::isOpen).toList();
+    }
+}
