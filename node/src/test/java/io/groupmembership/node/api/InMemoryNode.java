@@ -22,8 +22,9 @@ public class InMemoryNode implements QuarkusTestProfile {
                 "gm.data-dir", "unused");
     }
 
-    /** The packages that need a real log. */
-    private static final String OTHER_PACKAGES = "io.groupmembership.node.*,io.groupmembership.node.raft.**,"
+    /** The beans that need a real log. The log's filter is in the top package too, and must stay. */
+    private static final String OTHER_PACKAGES = "JsonLog,NodeParts,NodeProcess,SecretsRefresh,TlsRefresh,"
+            + "io.groupmembership.node.raft.**,"
             + "io.groupmembership.node.detection.*,io.groupmembership.node.monitor.*,"
             + "io.groupmembership.node.metrics.CommitMetrics,io.groupmembership.node.metrics.HeartbeatMetrics";
 
