@@ -300,7 +300,7 @@ final class Rig implements Nodes, Started.Part {
                 for (RigNode member : members) {
                     start(member);
                     if (!form(member, false, Duration.ofNanos(deadlineNanos - System.nanoTime()))) {
-                        return Optional.of(member.nodeId + " can't be formed");
+                        return Optional.of(member.nodeId + " was not formed in time; before that: " + left);
                     }
                 }
                 Optional<RigNode> leader = leader();

@@ -50,12 +50,8 @@ class UpgradeSoak {
     private static final String READY = "/q/health/ready";
     private static final int JOINS_A_STEP = 100;
 
-    /**
-     * From a node's first answer until it has applied what the leader had committed. On an overloaded machine, a released
-     * node can miss this: whenever the answer to a beat takes over a second, it closes the connection that its barrier
-     * waits on. {@code SlowAnswersTest} shows that today's nodes don't.
-     */
-    private static final Duration UNTIL_CAUGHT_UP = Duration.ofSeconds(10);
+    /** From the moment at which a node has caught up and is live. */
+    private static final Duration UNTIL_READY = Duration.ofSeconds(10);
 
     /**
      * A node that comes back for the second time within two minutes is not live before it has been heard of for as long
@@ -305,7 +301,7 @@ class UpgradeSoak {
             released.terminate(nodeId);
             released.exitStatus(nodeId);
             today.start(nodeId);
-            awaitReady(today.api(nodeId), nodeId, UNTIL_CAUGHT_UP);
+            awaitReady(today.api(nodeId), nodeId);
         }
 
         KeyValues keys = KeyValues.ofNodes(List.of(first.base()), "default").withTimeout(Nodes.LIMIT);
@@ -390,21 +386,21 @@ class UpgradeSoak {
         }
     }
 
-    private static void awaitReady(NodeApi node, String nodeId, Duration untilCaughtUp) {
+    private static void awaitReady(NodeApi node, String nodeId) {
         await(nodeId + " answers")
                 .atMost(Nodes.LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> readiness(node), data -> data.has("caughtUp"));
         long answeredNanos = System.nanoTime();
         await(nodeId + " has caught up")
-                .atMost(untilCaughtUp)
+                .atMost(Nodes.LIMIT)
                 .until(() -> readiness(node), data -> data.path("caughtUp").asBoolean());
         System.out.println(nodeId + " caught up "
                 + Duration.ofNanos(System.nanoTime() - answeredNanos).toMillis() + " ms after its first answer");
         await(nodeId + " is ready or live")
                 .atMost(UNTIL_LIVE)
                 .until(() -> isReady(node) || readiness(node).path("live").asBoolean());
-        await(nodeId + " is ready").atMost(UNTIL_CAUGHT_UP).until(() -> isReady(node));
+        await(nodeId + " is ready").atMost(UNTIL_READY).until(() -> isReady(node));
     }
 
     private static boolean isReady(NodeApi node) throws IOException, InterruptedException {
@@ -438,7 +434,7 @@ class UpgradeSoak {
             }
             to.start(nodeId);
             try {
-                awaitReady(to.api(nodeId), nodeId, leftBehind ? Nodes.LIMIT : UNTIL_CAUGHT_UP);
+                awaitReady(to.api(nodeId), nodeId);
             } catch (ConditionTimeoutException e) {
                 for (NodeApi node : all.apis()) {
                     System.out.println(node.base() + ": " + node.get("/v1/raft").text());
