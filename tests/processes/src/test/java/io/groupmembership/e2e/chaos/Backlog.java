@@ -16,7 +16,7 @@ final class Backlog {
 
     private Backlog() {}
 
-    /** Writes until the leader has purged the present end of its log; false if other faults prevent that. */
+    /** Writes until the running nodes have purged the present end of the log; false if other faults prevent that. */
     static boolean outrun(Rig rig) throws InterruptedException {
         Caller caller = new Caller(rig::apis, new SplittableRandom());
         long deadlineNanos = System.nanoTime() + Rig.WHOLE_LIMIT.toNanos();
@@ -26,7 +26,7 @@ final class Backlog {
         }
         try {
             long end = leader.get().raft().required("lastLogIndex").asLong();
-            for (int writes = 0; !rig.files(leader.get()).hasPurged(end); writes++) {
+            for (int writes = 0; !rig.hasPurged(end); writes++) {
                 if (System.nanoTime() - deadlineNanos > 0
                         || !write(caller, writes < LARGE_WRITES ? Limits.VALUE_BYTES : 1)) {
                     return false;

@@ -163,18 +163,14 @@ final class Rig implements Nodes, Started.Part {
                 () -> nodes.stream().flatMap(node -> node.pid().stream()).toList());
     }
 
-    /** Whether none of the usual nodes has this entry in its log any more. */
+    /** Whether none of the running nodes has this entry in its log any more. */
     boolean hasPurged(long index) throws IOException {
-        for (RigNode node : usual()) {
-            if (!files(node).hasPurged(index)) {
+        for (RigNode node : running()) {
+            if (!new RaftFiles(node.data(), clusterId).hasPurged(index)) {
                 return false;
             }
         }
         return true;
-    }
-
-    RaftFiles files(RigNode node) {
-        return new RaftFiles(node.data(), clusterId);
     }
 
     // ---- life and death

@@ -413,24 +413,25 @@ class UpgradeSoak {
 
     /**
      * One node after the other, in the safe order: followers first, and a node of this release leads as soon and as long
-     * as there is one, because released leaders can't send a large snapshot. The second node needs one.
+     * as there is one, because released leaders can't send a large snapshot. One node needs a snapshot:
+     * the first whose two peers are both of this release, so that an election does no harm.
      */
     private void move(ProcessCluster from, ProcessCluster to, JoinStream joins, Runnable onEachMix) throws Exception {
         NodeStrain strain = NodeStrain.of(
                 from.nodeIds().stream().map(from::log).toList(),
                 () -> ofToday.stream().flatMap(launch -> launch.pids().stream()).toList());
         parts.add(strain);
-        for (int step = 1; !from.runningNodeIds().isEmpty(); step++) {
+        int transfers = strain.transfers();
+        boolean outrun = false;
+        while (!from.runningNodeIds().isEmpty()) {
             String leader = leadByThisRelease();
             String nodeId = from.runningNodeIds().size() == 1 ? from.otherThan() : from.otherThan(leader);
-            boolean leftBehind = step == 2;
-            int transfers = strain.transfers();
             from.terminate(nodeId);
             assertThat(from.exitStatus(nodeId)).isIn(0, 143);
             joins.awaitMore(JOINS_A_STEP);
-            if (leftBehind) {
-                outrun(leader);
-                leadByThisRelease();
+            if (!outrun && upgraded().size() == all.apis().size()) {
+                outrun(upgraded());
+                outrun = true;
             }
             to.start(nodeId);
             try {
@@ -440,9 +441,6 @@ class UpgradeSoak {
                     System.out.println(node.base() + ": " + node.get("/v1/raft").text());
                 }
                 throw e;
-            }
-            if (leftBehind) {
-                assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
             }
             joins.awaitMore(JOINS_A_STEP);
             String value = UUID.randomUUID().toString();
@@ -455,14 +453,20 @@ class UpgradeSoak {
         aged.assertAllThere();
         System.out.println(strain.lastWords());
         strain.assertMemorySufficed();
+        assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
+    }
+
+    /** The nodes that run this release now. */
+    private List<String> upgraded() {
+        return ofToday.stream()
+                .flatMap(launch -> launch.runningNodeIds().stream())
+                .toList();
     }
 
     /** Moves the leadership to a node of this release, if there is one. Returns the leader. */
     private String leadByThisRelease() {
         ProcessCluster any = launches.getFirst();
-        List<String> upgraded = ofToday.stream()
-                .flatMap(launch -> launch.runningNodeIds().stream())
-                .toList();
+        List<String> upgraded = upgraded();
         return await("a node of this release leads")
                 .atMost(Nodes.LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -483,14 +487,21 @@ class UpgradeSoak {
                         leader -> !leader.isEmpty());
     }
 
-    /** Writes until this node has purged the present end of its log. */
-    private void outrun(String nodeId) throws IOException, InterruptedException {
+    /** Writes until these nodes have purged the present end of the log. */
+    private void outrun(List<String> nodeIds) throws IOException, InterruptedException {
         ProcessCluster any = launches.getFirst();
-        long end =
-                any.api(nodeId).get("/v1/raft").json().required("lastLogIndex").asLong();
-        await(nodeId + " purges its log").atMost(Nodes.LIMIT.multipliedBy(3)).until(() -> {
-            aged.rewrite();
-            return any.files(nodeId).hasPurged(end);
-        });
+        JsonNode raft = any.api(leadByThisRelease()).get("/v1/raft").json();
+        long end = raft.required("lastLogIndex").asLong();
+        for (String nodeId : nodeIds) {
+            await(nodeId + " purges its log")
+                    .atMost(Nodes.LIMIT.multipliedBy(3))
+                    .until(() -> {
+                        if (any.files(nodeId).hasPurged(end)) {
+                            return true;
+                        }
+                        aged.rewrite();
+                        return false;
+                    });
+        }
     }
 }
