@@ -49,6 +49,8 @@ final class VolumeBackup extends BackupSource {
                         launch.java().toString(),
                         "-Xlog:disable",
                         "-XX:+DisplayVMOutputToStderr",
+                        // the node is stopped, so its state may take what the node had
+                        "-XX:MaxRAMPercentage=75",
                         "-jar",
                         launch.nodeJar().toString(),
                         "backup",

@@ -17,7 +17,6 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -124,14 +123,11 @@ final class BackupRoute {
     private BackupHeader write() throws IOException {
         deleteLeftover();
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        MessageDigest digest = BackupFrame.newSha256();
-        try (OutputStream out =
-                new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), digest), 1 << 16)) {
+        try (OutputStream out = Files.newOutputStream(file)) {
             Written written = replica.read(state -> write(state, out));
             if (written.failure != null) {
                 throw written.failure;
             }
-            out.flush();
             return new BackupHeader(
                     written.clusterId,
                     identity.cluster().name(),
@@ -143,8 +139,15 @@ final class BackupRoute {
                     written.members,
                     written.keys,
                     Files.size(file),
-                    HexFormat.of().formatHex(digest.digest()));
+                    sha256());
         }
+    }
+
+    /** Reads the file again, because no entry is applied while it is written. */
+    private String sha256() throws IOException {
+        MessageDigest digest = BackupFrame.newSha256();
+        Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     private record Written(

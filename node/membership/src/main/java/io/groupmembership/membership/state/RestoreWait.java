@@ -11,8 +11,9 @@ import java.util.Optional;
  * of them could lead while a member of the old cluster still believes that it does.
  *
  * <p>The rule. The restore records the length of the wait. The old cluster was stopped before any node of the new one
- * started, so each node counts from its own start. The first one to finish records the length 0, which ends the wait
- * for all. The record is a value in the key-value store, so it needs no format level, and backups include it.
+ * started, so each node counts from its own start. The first one to finish ends the wait for all. The records are values in
+ * the key-value store, so they need no format level, and backups include them. The restore writes the record of the end
+ * too, which counts once the other is deleted: a full store refuses a write, but no deletion.
  *
  * <p>An epoch has no record if a forced recovery began it, or an older release restored it. Then the wait is over if a
  * member has a lease. Otherwise it lasts for the longest lease that this node first sees, which the survivor of a
@@ -20,7 +21,9 @@ import java.util.Optional;
  */
 public class RestoreWait {
     /** No namespace can begin like this. */
-    private static final String KEY = "_restore/wait";
+    private static final String WAIT = "_restore/wait";
+
+    private static final String END = "_restore/end";
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -34,7 +37,8 @@ public class RestoreWait {
         static final Recorded NONE = new Recorded(0, 0);
 
         static Recorded in(MembershipState state) {
-            return state.kv(KEY)
+            return state.kv(WAIT)
+                    .or(() -> state.kv(END))
                     .map(entry -> ByteBuffer.wrap(entry.value()))
                     .filter(value -> value.remaining() == BYTES)
                     .map(value -> new Recorded(value.getLong(), value.getLong()))
@@ -56,7 +60,8 @@ public class RestoreWait {
 
     /** Records the wait, even in a full store. Takes no version, so that later ones are as on an older founder. */
     static void begin(KvStore store, long recoveryEpoch, long millis) {
-        store.restore(KEY, new KvEntry(new Recorded(recoveryEpoch, millis).value(), store.lastVersion()));
+        store.restore(WAIT, new KvEntry(new Recorded(recoveryEpoch, millis).value(), store.lastVersion()));
+        store.restore(END, new KvEntry(new Recorded(recoveryEpoch, 0).value(), store.lastVersion()));
     }
 
     /** The length of a wait that has not ended, of any epoch; otherwise 0. */
@@ -93,9 +98,12 @@ public class RestoreWait {
         if (hasEnded(state) || leftNanos(state, nowNanos) > 0) {
             return Optional.empty();
         }
+        if (state.kv(WAIT).isPresent()) {
+            return Optional.of(new Command.KvDelete(WAIT, new KvCondition.Always()));
+        }
         byte[] value = new Recorded(state.recoveryEpoch(), 0).value();
-        return state.store().hasRoom(KEY, value)
-                ? Optional.of(new Command.KvPut(KEY, value, new KvCondition.Always()))
+        return state.store().hasRoom(END, value)
+                ? Optional.of(new Command.KvPut(END, value, new KvCondition.Always()))
                 : Optional.empty();
     }
 }

@@ -9,6 +9,7 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.Limits;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,7 @@ class RestoreWaitTest {
         assertThat(cluster.apply(new RestoreWait(0)
                         .end(cluster.state(), secondsLeft(cluster) * SECOND)
                         .orElseThrow()))
-                .isInstanceOf(Result.Written.class);
+                .isNotInstanceOf(Result.Refused.class);
     }
 
     @Test
@@ -75,6 +76,20 @@ class RestoreWaitTest {
     }
 
     @Test
+    void itEndsInAFullStoreToo() {
+        byte[] value = new byte[Limits.VALUE_BYTES - 64 - "default/000".length()];
+        for (int key = 0; key < 256; key++) {
+            old.apply(new Command.KvPut("default/%03d".formatted(key), value, new KvCondition.Always()));
+        }
+        assertThat(old.state().store().bytes()).isEqualTo(Limits.STORE_BYTES);
+        TestCluster restored = restore(old);
+
+        finishWait(restored);
+
+        assertThat(RestoreWait.hasEnded(restored.state())).isTrue();
+    }
+
+    @Test
     void aBackupDuringTheWaitPassesItOnAndALaterOneDoesNot() {
         old.apply(TWO_MINUTES);
         TestCluster restored = restore(old);
@@ -92,7 +107,8 @@ class RestoreWaitTest {
     void aClusterThatAnOlderReleaseRestoredWaitsOnceMoreUnlessAMemberHasALease() {
         old.apply(TWO_MINUTES);
         TestCluster restored = restore(old);
-        restored.apply(new Command.KvDelete("_restore/wait", new KvCondition.Present()));
+        restored.apply(new Command.KvDelete("_restore/wait", new KvCondition.Always()));
+        restored.apply(new Command.KvDelete("_restore/end", new KvCondition.Always()));
         RestoreWait running = new RestoreWait(0);
         assertThat(running.leftNanos(restored.state(), 0)).isEqualTo(120 * SECOND);
         restored.apply(SHORT);

@@ -16,10 +16,9 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -109,18 +108,15 @@ public final class RestoredStart {
 
     private static MembershipState read(Path backup, UUID clusterId, VolumeIdentity.Restored restored)
             throws IOException {
-        try (InputStream in = open(backup)) {
+        // read twice, because the heap has room for the state, but not for its bytes beside it
+        try (InputStream checked = open(backup);
+                InputStream in = open(backup)) {
+            BackupFrame.copySnapshot(checked, header(checked), OutputStream.nullOutputStream());
             BackupHeader header = header(in);
             if (!header.snapshotSha256().equals(restored.snapshotSha256())) {
                 throw new BackupException("is not the one that this cluster begins from");
             }
-            // the header is not checked against the file yet
-            ByteArrayOutputStream snapshot =
-                    new ByteArrayOutputStream(Math.toIntExact(Math.min(header.snapshotBytes(), Files.size(backup))));
-            BackupFrame.copySnapshot(in, header, snapshot);
-            byte[] bytes = snapshot.toByteArray();
-            MembershipState state =
-                    Snapshot.read(new ByteArrayInputStream(bytes), bytes.length, UUID.fromString(header.clusterId()));
+            MembershipState state = Snapshot.read(in, header.snapshotBytes(), UUID.fromString(header.clusterId()));
             return Restoration.of(state, clusterId, restored.recoveryEpoch(), restored.atMillis());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new BackupException("can't be restored: " + e.getMessage());

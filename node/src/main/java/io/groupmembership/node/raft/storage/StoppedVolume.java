@@ -7,7 +7,6 @@ import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.VolumeOwner;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -17,10 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.com.google.common.io.CountingOutputStream;
 
 /** Makes a backup from the volume of a stopped node. It changes nothing there: the volume may be the last copy. */
 public final class StoppedVolume {
@@ -86,9 +88,11 @@ public final class StoppedVolume {
 
     private static void write(VolumeOwner owner, MembershipState state, long nowMillis, OutputStream out)
             throws IOException {
-        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-        Snapshot.write(state, buffer);
-        byte[] snapshot = buffer.toByteArray();
+        // written twice, because the header comes first, and the heap may have no room for the bytes
+        MessageDigest digest = BackupFrame.newSha256();
+        CountingOutputStream counted =
+                new CountingOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        Snapshot.write(state, counted);
         BackupHeader header = new BackupHeader(
                 owner.clusterId().toString(),
                 owner.clusterName(),
@@ -99,10 +103,9 @@ public final class StoppedVolume {
                 state.groupCount(),
                 state.memberCount(),
                 state.keyCount(),
-                snapshot.length,
-                HexFormat.of().formatHex(BackupFrame.newSha256().digest(snapshot)));
+                counted.getCount(),
+                HexFormat.of().formatHex(digest.digest()));
         out.write(BackupFrame.head(new ObjectMapper().writeValueAsBytes(header)));
-        out.write(snapshot);
-        out.flush();
+        Snapshot.write(state, out);
     }
 }

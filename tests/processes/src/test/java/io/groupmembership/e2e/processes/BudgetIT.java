@@ -3,6 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with the heap of a pod of 768Mi hold a full store, refuse what does not fit, and start again when full. */
+/** Nodes with the heap of a pod of 768Mi hold a full store, refuse what does not fit, and start again or are restored when full. */
 @ExtendWith(Started.class)
 @Tag("long")
 class BudgetIT {
@@ -65,6 +66,22 @@ class BudgetIT {
             assertThat(ballast.joinUpTo(0).status())
                     .as("a batch of joins after as many leaves")
                     .isEqualTo(200);
+
+            // when
+            String backup = directory.resolve("full.gmbackup").toString();
+            Path restored = directory.resolve("restored");
+            String basePort = String.valueOf(LocalPorts.free(1).getFirst().http() - 1);
+            gm("backup", backup, "--server", cluster.urls());
+            cluster.killAll();
+            gm("restore", backup, "--data", restored.toString(), "--nodes", "1", "--base-port", basePort);
+
+            // then
+            aged.assertContentIn(ProcessCluster.open(restored, "-Xmx384m").startAll());
         }
+    }
+
+    private static void gm(String... arguments) throws Exception {
+        GmRun run = GmRun.of(directory, Map.of(), arguments);
+        assertThat(run.status()).as("%s", run).isZero();
     }
 }
