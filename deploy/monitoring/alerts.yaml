@@ -102,7 +102,7 @@ groups:
           runbook: docs/alerts.md#groupmembershipdisknearlyfull
 
       - alert: GroupMembershipLimitNearlyReached
-        expr: max by (gm_cluster, limit) (gm_limit_used / gm_limit_max) >= 0.8
+        expr: max by (gm_cluster, limit) (gm_limit_used / gm_limit_max) >= 0.75
         for: 5m
         labels: {severity: warning}
         annotations:

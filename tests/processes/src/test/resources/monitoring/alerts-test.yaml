@@ -205,7 +205,7 @@ tests:
     input_series:
       - {series: 'gm_limit_used{gm_cluster="shop/demo", pod="demo-0", limit="memory"}', values: '70x4 85x15'}
       - {series: 'gm_limit_max{gm_cluster="shop/demo", pod="demo-0", limit="memory"}', values: '100x20'}
-      - {series: 'gm_limit_used{gm_cluster="shop/demo", pod="demo-0", limit="store"}', values: '79x20'}
+      - {series: 'gm_limit_used{gm_cluster="shop/demo", pod="demo-0", limit="store"}', values: '74x20'}
       - {series: 'gm_limit_max{gm_cluster="shop/demo", pod="demo-0", limit="store"}', values: '100x20'}
     alert_rule_test:
       - {alertname: GroupMembershipLimitNearlyReached, eval_time: 8m}

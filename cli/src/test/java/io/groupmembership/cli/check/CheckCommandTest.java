@@ -64,7 +64,7 @@ final class CheckCommandTest {
         // the fields of all three answers that the check reads
         String answer = """
                 {"leader":"node-1","term":3,"nodes":[],"groups":[],"limits":[\
-                {"name":"memory","used":429496730,"max":536870912},{"name":"store","used":79,"max":100},\
+                {"name":"memory","used":429496730,"max":536870912},{"name":"store","used":74,"max":100},\
                 {"name":"groups","used":0,"max":10000}]}\
                 """;
         try (CannedServer server =
@@ -74,7 +74,7 @@ final class CheckCommandTest {
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run.out().lines())
                     .contains(
-                            "ok       limits in use: store 79 %, groups 0 %",
+                            "ok       limits in use: store 74 %, groups 0 %",
                             "warning  the state takes 409 of 512 MiB that the smallest heap has room for");
         }
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The body of one request. It is collected as sent, with or without a declared length, up to a size and within a total
@@ -21,7 +22,11 @@ import java.util.Optional;
 public final class RequestBody {
     static final Duration LIMIT = Duration.ofSeconds(20);
 
-    /** These are never refused, so that members can always hand over. They count as part of their connection. */
+    /** The methods whose bodies are read. */
+    static final Set<HttpMethod> COLLECTED =
+            Set.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.PATCH);
+
+    /** These are never refused. They count as part of their connection. */
     private static final int TINY_BYTES = 512;
 
     /** Larger ones must leave a fifth of the quota to these. */
@@ -67,6 +72,11 @@ public final class RequestBody {
         }
         if (declared > mostBytes) {
             http.fail(413);
+            return;
+        }
+        if (!COLLECTED.contains(http.request().method())) {
+            // a stream would hold the room for as long as it lives
+            http.next();
             return;
         }
         RequestBody body = new RequestBody(http, quota, mostBytes, declared);

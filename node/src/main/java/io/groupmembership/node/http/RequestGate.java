@@ -6,11 +6,13 @@ import io.groupmembership.protocol.Limits;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The first handler of every request. It assigns the request's id, refuses ambiguous paths, requests during shutdown
@@ -19,6 +21,10 @@ import java.util.Optional;
  */
 @ApplicationScoped
 public class RequestGate {
+    /** Evidence, changes of a member and releases of shards: no flood of other bodies may keep them out. */
+    private static final Pattern HANDOVER =
+            Pattern.compile("/v1/namespaces/[^/]+/groups/[^/]+/(evidence[^/]*|members/[^/]+(/shards)?)");
+
     /** Before all routes of the framework that serve anything. */
     private static final int FIRST = -1_000;
 
@@ -27,10 +33,10 @@ public class RequestGate {
     private final Shutdown shutdown;
     private final Replica replica;
     private final AccessGuard guard;
-    private final Quota bodies;
+    private final HttpMemory memory;
 
     RequestGate(Shutdown shutdown, Replica replica, AccessGuard guard, HttpMemory memory) {
-        this.bodies = memory.bodies();
+        this.memory = memory;
         this.guard = guard;
         this.replica = replica;
         this.shutdown = shutdown;
@@ -45,14 +51,9 @@ public class RequestGate {
                     .handler(http -> guard.admit(http, Operations.OF_CLIENTS))
                     .failureHandler(RequestGate::fail);
         }
-        RequestBody.collect(
-                router.route("/v1/*")
-                        .method(HttpMethod.POST)
-                        .method(HttpMethod.PUT)
-                        .method(HttpMethod.DELETE)
-                        .method(HttpMethod.PATCH)
-                        .order(FIRST + 2),
-                Limits.BODY_BYTES);
+        Route withBodies = router.route("/v1/*").order(FIRST + 2);
+        RequestBody.COLLECTED.forEach(withBodies::method);
+        RequestBody.collect(withBodies, Limits.BODY_BYTES);
         router.route(HttpMethod.OPTIONS, "/v1/*").order(FIRST + 3).handler(RequestGate::tellMethods);
         // requests that the router itself refuses reach no route
         router.errorHandler(400, RequestGate::fail).errorHandler(500, RequestGate::fail);
@@ -72,8 +73,15 @@ public class RequestGate {
             ProblemResponses.send(
                     http, Problems.unavailable("the cluster is being formed or recovered: this node can't answer yet"));
         } else {
-            RequestBody.reserve(http, bodies, Limits.BODY_BYTES);
+            RequestBody.reserve(http, roomFor(http.request()), Limits.BODY_BYTES);
         }
+    }
+
+    private Quota roomFor(HttpServerRequest request) {
+        return request.method().equals(HttpMethod.POST)
+                        && HANDOVER.matcher(request.path()).matches()
+                ? memory.handovers()
+                : memory.bodies();
     }
 
     /** The problem of an ambiguous request. */

@@ -101,8 +101,9 @@ public final class SharedBuffers {
         ByteBuf add(int bytes) {
             if (!quota.tryTake(bytes, takenBytes + bytes <= MEDIUM_BYTES ? 0 : quota.limit() / 8)) {
                 slowReaders.closeStalled();
-                throw new OverloadedException("this answer does not fit into the " + (quota.limit() >> 20)
-                        + " MiB that this node has for answers: try again later, or ask for less");
+                throw new OverloadedException(
+                        "this answer does not fit into the " + (quota.limit() >> 20)
+                                + " MiB that this node has for answers: try again later, ask for less, or give the node a larger heap");
             }
             takenBytes += bytes;
             parts.add(ALLOCATOR.directBuffer(bytes, bytes));

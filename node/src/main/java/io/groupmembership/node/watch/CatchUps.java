@@ -144,15 +144,15 @@ class CatchUps {
             case Watched.Selection selection -> bodies.view(anew.views().getFirst(), selection.filter());
             case Watched.Everything _ -> all(anew);
         };
-        encoding.whenComplete((body, failure) -> receiver.accept(
-                        body == null
-                                ? new CatchUpAnswer.Failed(failure)
-                                : new CatchUpAnswer.Anew(
-                                        anew.reset(),
-                                        whole ? "" : EventEncoder.head(anew.event(), anew.head()),
-                                        body,
-                                        whole ? "" : "\n\n",
-                                        anew.head())))
+        encoding.<CatchUpAnswer>handle((body, failure) -> body == null
+                        ? new CatchUpAnswer.Failed(failure)
+                        : new CatchUpAnswer.Anew(
+                                anew.reset(),
+                                whole ? "" : EventEncoder.head(anew.event(), anew.head()),
+                                body,
+                                whole ? "" : "\n\n",
+                                anew.head()))
+                .thenAccept(receiver::accept)
                 .exceptionally(failure -> {
                     LOG.error("a watcher's answer was lost", failure);
                     throw new IllegalStateException(failure);

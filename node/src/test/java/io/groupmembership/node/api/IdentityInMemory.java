@@ -28,7 +28,7 @@ public class IdentityInMemory {
     @Produces
     @Singleton
     HttpMemory httpMemory() {
-        return HttpMemory.of(512 << 20, 256 << 20);
+        return HttpMemory.of(512 << 20, 192 << 20);
     }
 
     /** The usual one. */

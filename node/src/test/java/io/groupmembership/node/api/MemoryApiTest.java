@@ -71,6 +71,23 @@ class MemoryApiTest {
         fillWith(value + 16 * 1024, 100, 429, 300);
 
         aMemberHandsOverAndLeaves();
+        for (String path : List.of("/evidence", "/members/a", "/members/a/shards")) {
+            assertThat(
+                            RawHttp.status(
+                                    send(
+                                            "POST " + group + path
+                                                    + " HTTP/1.1\nContent-Type: application/json\nExpect: 100-continue\nContent-Length: 100000")))
+                    .as(path)
+                    .isEqualTo(100);
+        }
+    }
+
+    @Test
+    void aStreamThatDeclaresABodyTakesNoRoomForIt() throws IOException {
+        assertThat(RawHttp.status(send("GET " + group + "?watch=true HTTP/1.1\nContent-Length: 1000000")))
+                .isEqualTo(200);
+
+        assertThat(memory.bodies().used()).isZero();
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SlowReadersTest {
-    private final HttpMemory memory = HttpMemory.of(512 << 20, 256 << 20);
+    private final HttpMemory memory = HttpMemory.of(512 << 20, 192 << 20);
     private final SlowReaders readers = new SlowReaders(memory);
     private final long half = memory.unsent().limit() / 2;
     private final EmbeddedChannel first = new EmbeddedChannel();

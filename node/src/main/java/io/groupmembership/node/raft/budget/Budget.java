@@ -31,7 +31,7 @@ import java.util.function.ToLongFunction;
  *       resources, and the budget holds at every format level.
  *   <li>A request that adds nothing always passes.
  *   <li>The last tenth is kept for joins, so that a member that restarts does not lose its place to a key.
- *   <li>If the state is above the budget when this node starts, members may still replace those that leave.
+ *   <li>If the state is above the budget when this node starts, or when a node is removed, members may still replace those that leave.
  *   <li>Each node counts its own entries until it has applied them, but not those that others are sending. The state can
  *       exceed the budget by these, which {@link Capacity} leaves room for.
  * </ol>
@@ -68,7 +68,12 @@ public final class Budget implements GroupCommit.Admission {
 
     /** Forgets the nodes that are no longer in the cluster. */
     public void nodesAre(Set<String> nodeIds) {
+        int before = nodes;
         nodes = Math.max(1, nodeIds.size());
+        if (nodes < before) {
+            // each node may have to monitor more members now, so the same state counts for more
+            caughtUp();
+        }
         capacities.keySet().removeIf(known -> !known.equals(nodeId) && !nodeIds.contains(known));
     }
 
@@ -81,7 +86,7 @@ public final class Budget implements GroupCommit.Admission {
         return capacities.getOrDefault(nodeId, StateSize.ZERO);
     }
 
-    /** Call this once, when this node has the present state. */
+    /** Call this when this node has the present state. */
     public void caughtUp() {
         atStart = size();
     }

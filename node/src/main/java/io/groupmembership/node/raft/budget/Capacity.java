@@ -30,6 +30,6 @@ public final class Capacity {
 
     /** The bytes of requests that may wait for a log entry. */
     public static long queueBytes() {
-        return Runtime.getRuntime().maxMemory() / 16;
+        return Math.min(Runtime.getRuntime().maxMemory() / 16, 64L << 20);
     }
 }

@@ -134,6 +134,17 @@ class BudgetTest {
     }
 
     @Test
+    void membersCanBeReplacedAfterAFullClusterHasLostNodes() {
+        budget.nodesAre(Set.of("node-1", "node-2", "node-3", "node-4", "node-5"));
+        var _ = fill(BudgetTest::join);
+        budget.nodesAre(Set.of("node-1", "node-2", "node-3"));
+
+        var _ = submit(new Command.Leave(GROUP, "m0", OptionalLong.empty()));
+
+        assertThat(submit(join(0))).isEmpty();
+    }
+
+    @Test
     void aNewNodeNeedsRoomForTheStateOrAsMuchAsTheOthers() {
         IntStream.range(0, 30).forEach(key -> apply(put(key)));
         assertThat(budget.refusalOf("node-4", new StateSize(3 * MIB, 3 * MIB))).isEmpty();

@@ -75,6 +75,8 @@ class ClientMemoryIT {
         NodeLaunch launch = NodeLaunch.ofHome(Home.PATH)
                 .with(
                         "-XX:TieredStopAtLevel=" + (tls ? 4 : 1),
+                        // so that a crowd of this size exceeds the room for answers
+                        "-XX:MaxDirectMemorySize=192m",
                         "-Dgm.caller-rate=1000000",
                         "-Dgm.address-rate=1000000");
         cluster = LocalCluster.create(directory, LocalPorts.free(1), launch);
