@@ -130,6 +130,10 @@ class LeaseOfAnApplicationTest {
 
     /** Replaces the lease with one that has callbacks, and lets the member lead. */
     private void leadWithCallbacks(Duration term, LongConsumer onLoss) {
+        // if the first lease's request reached the agent after its closing, it would get a promise that nobody returns
+        StatusBoardAccess.member(board, 17, 3, "b");
+        confirm(Duration.ofMinutes(1));
+        await().until(lease::isValid);
         lease.close();
         lease = Lease.of(agent(), new Lease.Listener() {
             @Override
