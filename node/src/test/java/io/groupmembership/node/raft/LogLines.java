@@ -5,6 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.jboss.logmanager.LogContext;
 
 /** Collects what a class logs, until it is closed. */
 final class LogLines extends Handler implements AutoCloseable {
@@ -16,7 +17,8 @@ final class LogLines extends Handler implements AutoCloseable {
     }
 
     static LogLines of(String className) {
-        LogLines lines = new LogLines(Logger.getLogger(className));
+        // not by Logger.getLogger, which leads elsewhere if the JDK's log manager was loaded first
+        LogLines lines = new LogLines(LogContext.getLogContext().getLogger(className));
         lines.logger.addHandler(lines);
         return lines;
     }
