@@ -29,7 +29,7 @@ class DebianFilesTest {
     @Test
     void javaOutOfHeapExitsWithACodeThatRestartsTheNode() throws Exception {
         Path program = Files.writeString(
-                root.resolve("Greedy.java"), "void main() { IO.println(new long[100_000_000].length); }");
+                root.resolve("Greedy.java"), "void main() { IO.println(new long[1_000_000_000].length); }");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("@" + Path.of("../../node/jvm.args").toAbsolutePath());
