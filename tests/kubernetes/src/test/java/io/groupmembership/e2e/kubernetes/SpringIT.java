@@ -60,9 +60,11 @@ class SpringIT {
             namespace.await("both are called", () -> payees(namespace, shop).equals(Set.copyOf(payments)));
             assertThat(get(namespace, shop, "/actuator/health")).contains("\"status\":\"UP\"");
 
-            String leader = namespace.kubectl("get", "gmg", "payments", "-o", "jsonpath={.status.leader}");
+            // each pod joins again when its application first asks, so the lead may move until both have
+            namespace.await(
+                    "the first leads", () -> log(namespace, leader(namespace)).contains("leading with token"));
+            String leader = leader(namespace);
             String next = payments.get(1 - payments.indexOf(leader));
-            namespace.await("the first leads", () -> log(namespace, leader).contains("leading with token"));
             assertThat(log(namespace, next)).doesNotContain("leading");
             namespace.kubectl("annotate", "pod", leader, "groupmembership.io/drain=true");
             namespace.await("the next leads", () -> log(namespace, next).contains("leading with token"));
@@ -80,6 +82,10 @@ class SpringIT {
                     "a pod without a sidecar calls it too",
                     () -> payees(namespace, "dashboard").equals(Set.of(next)));
         }
+    }
+
+    private static String leader(Namespace namespace) {
+        return namespace.kubectl("get", "gmg", "payments", "-o", "jsonpath={.status.leader}");
     }
 
     private static void keysNeedTheAnnotationAndARole(Namespace namespace, String annotated, String other)

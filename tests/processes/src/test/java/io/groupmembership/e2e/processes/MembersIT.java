@@ -227,13 +227,14 @@ class MembersIT {
         Group group = new Group(cluster, "impatient");
         AgentProcess first = agent(group, "i");
         long before = first.incarnation();
-        first.kill();
+        // while the first still runs: a dead one could be removed before a slow second one asks for its place
         AgentProcess second = agent(group, "i");
         await("the second waits for its place")
                 .atMost(ProcessCluster.LIMIT)
                 .until(() -> second.output().contains("waiting until the lease of another process"));
 
         // when
+        first.kill();
         second.terminate();
 
         // then
