@@ -65,6 +65,10 @@ class FullClusterSoak {
                     + Ballast.limit(api(1), "disk"));
             catchUp();
             measure("add", () -> join(4, "add"));
+            // without its identity, the node does not start again
+            Files.delete(Path.of(data(), "node-2", "identity.json"));
+            process(2).destroyForcibly();
+            await().atMost(PATIENCE).until(() -> Files.readString(log(2)).contains("has no identity.json"));
             measure("replace", () -> join(2, "replace"));
             measure("remove", () -> gm("nodes", "remove", "node-1", "--data", data()));
             running = List.of(2, 3, 4);
