@@ -4,6 +4,8 @@ resources:
   - ../../../crds/src/main/resources/io/groupmembership/crds
   - namespace.yaml
   - operator.yaml
+  - policy-operator.yaml
+  - policy-sharing.yaml
   - rbac-nodes.yaml
   - rbac-operator.yaml
   - rbac-users.yaml

@@ -33,6 +33,16 @@ rules:
     resources: [keys]
     verbs: [get, list, update, delete]
 ---
+# Create and change clusters that serve other namespaces, in addition to the right to write them. It counts only in a
+# ClusterRoleBinding; policy-sharing.yaml asks for it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: groupmembership-share}
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [groupmembershipclusters]
+    verbs: [share]
+---
 # Download backups, which have all keys and values. Bind it in the namespace of the cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -10,6 +10,10 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- if .Values.networkPolicies.enabled -}}
 {{- range $path, $_ := .Files.Glob "network-policies/*.yaml" -}}{{- $texts = append $texts ($.Files.Get $path) -}}{{- end -}}
 {{- end -}}
+{{- $omitted := list "Namespace" "Kustomization" "Component" -}}
+{{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version -}}
+{{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") -}}
+{{- end -}}
 {{- range $text := $texts -}}
 {{- range $document := splitList "\n---\n" $text -}}
 {{- $object := fromYaml (replace "groupmembership-system" $.Release.Namespace $document) -}}
@@ -24,7 +28,7 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- else if and (eq $object.kind "NetworkPolicy") (eq $object.metadata.name "groupmembership-webhook") -}}
 {{- $_ := set (first (first $object.spec.ingress).ports) "port" (int $.Values.webhook.port) -}}
 {{- end -}}
-{{- $objects := has $object.kind (list "Namespace" "Kustomization" "Component") | ternary list (list $object) -}}
+{{- $objects := has $object.kind $omitted | ternary list (list $object) -}}
 {{- with $.Values.watchNamespaces -}}
 {{- if eq $object.kind "MutatingWebhookConfiguration" -}}
 {{- $selector := (first $object.webhooks).namespaceSelector -}}
