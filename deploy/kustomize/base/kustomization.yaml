@@ -4,8 +4,10 @@ resources:
   - ../../../crds/src/main/resources/io/groupmembership/crds
   - namespace.yaml
   - operator.yaml
+  - policy-cluster-deletion.yaml
   - policy-operator.yaml
   - policy-sharing.yaml
+  - policy-while-leader.yaml
   - rbac-nodes.yaml
   - rbac-operator.yaml
   - rbac-users.yaml

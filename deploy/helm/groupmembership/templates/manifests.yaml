@@ -29,6 +29,12 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- $_ := set (first (first $object.spec.ingress).ports) "port" (int $.Values.webhook.port) -}}
 {{- end -}}
 {{- $objects := has $object.kind $omitted | ternary list (list $object) -}}
+{{- if dig "metadata" "annotations" "helm.sh/resource-policy" "" $object | and $objects -}}
+{{- /* another release may have it, or have left it behind: Helm would then refuse to install this one */ -}}
+{{- $there := dig "metadata" "annotations" dict (lookup $object.apiVersion $object.kind "" $object.metadata.name) -}}
+{{- $owner := printf "%s/%s" (get $there "meta.helm.sh/release-namespace") (get $there "meta.helm.sh/release-name") -}}
+{{- if not (has $owner (list "/" (printf "%s/%s" $.Release.Namespace $.Release.Name))) -}}{{- $objects = list -}}{{- end -}}
+{{- end -}}
 {{- with $.Values.watchNamespaces -}}
 {{- if eq $object.kind "MutatingWebhookConfiguration" -}}
 {{- $selector := (first $object.webhooks).namespaceSelector -}}
