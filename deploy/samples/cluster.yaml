@@ -9,5 +9,5 @@ spec:
     size: 1Gi
   # how members are monitored: one that misses three heartbeats in a row is removed
   heartbeat: {intervalMillis: 5000, misses: 3}
-  # to allow other namespaces too: {from: All}, or {from: Selector, selector: {matchLabels: {...}}}
+  # to serve other namespaces too, see "Sharing a cluster" in docs/kubernetes.md
   allowedNamespaces: {from: Same}

@@ -16,6 +16,17 @@ image:
 
 # The namespaces that the operator manages. It has no rights in any others, and pods there get no sidecar. Empty: all.
 watchNamespaces: []
+# Those of them that may have clusters. The others have only members, and the operator has no right to their Secrets.
+# Empty: all.
+clusterNamespaces: []
+
+# For all objects of this chart and their pods. They replace none that the chart sets.
+commonLabels: {}
+commonAnnotations: {}
+
+rbac:
+  # false leaves out all roles and bindings. Then create those that helm template prints with true, also at each upgrade.
+  create: true
 
 operator:
   replicas: 2
@@ -24,6 +35,9 @@ operator:
   resources:
     requests: {cpu: 50m, memory: 192Mi}
     limits: {memory: 384Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
@@ -40,6 +54,9 @@ webhook:
   resources:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 256Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""

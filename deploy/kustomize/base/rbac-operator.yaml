@@ -1,26 +1,16 @@
-# The rights of the controller; docs/kubernetes.md gives the reason for each.
+# The rights of the controller; docs/kubernetes.md gives the reason for each, and policy-operator.yaml narrows some.
+# This role is for every namespace that has members or clusters.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: groupmembership-operator
 rules:
   - apiGroups: [groupmembership.io]
-    resources: [groupmembershipclusters]
-    verbs: [get, list, watch, patch]
-  - apiGroups: [groupmembership.io]
-    resources: [groupmembershipclusters/status]
-    verbs: [patch]
-  - apiGroups: [groupmembership.io]
     resources: [groups]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [groupmembership.io]
     resources: [groups/status]
     verbs: [patch]
-  # The objects of a cluster block its deletion (blockOwnerDeletion). The admission plugin
-  # OwnerReferencesPermissionEnforcement allows that only with this right.
-  - apiGroups: [groupmembership.io]
-    resources: [groupmembershipclusters/finalizers]
-    verbs: [update]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch, create, update, patch, delete]
@@ -28,41 +18,18 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices/restricted]
     verbs: [create]
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    verbs: [get, create, patch, delete]
-  - apiGroups: [apps]
-    resources: [controllerrevisions]
-    verbs: [get]
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, list, watch, create, patch]
-  - apiGroups: [policy]
-    resources: [poddisruptionbudgets]
-    verbs: [get, create, patch]
+    verbs: [get, list, watch]
   # patch is for the label of the pod that leads its group.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [get, list, watch, patch, delete]
-  - apiGroups: [""]
-    resources: [persistentvolumeclaims]
-    verbs: [get, list, patch, delete]
-  # To report in a cluster's status why a node does not start.
-  - apiGroups: [""]
-    resources: [events]
-    verbs: [list]
-  # The Secrets of clusters: identity, heartbeat secrets and certificates.
-  - apiGroups: [""]
-    resources: [secrets]
-    verbs: [get, create, update]
+    verbs: [get, list, watch, patch]
   # The CAs of clusters, in each namespace that has members.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, create, update, delete]
-  # The service accounts of nodes, and the bindings that let them read the pods of members.
-  - apiGroups: [""]
-    resources: [serviceaccounts]
-    verbs: [get, create, patch]
+  # The bindings that let nodes read the pods of members.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [get, list, create, patch, delete]
@@ -78,6 +45,64 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: groupmembership-operator
+subjects:
+  - {kind: ServiceAccount, name: groupmembership-operator, namespace: groupmembership-system}
+---
+# What it needs in addition in the namespaces that host clusters.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: groupmembership-operator-hosting
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [groupmembershipclusters]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [groupmembership.io]
+    resources: [groupmembershipclusters/status]
+    verbs: [patch]
+  # The objects of a cluster block its deletion (blockOwnerDeletion). The admission plugin
+  # OwnerReferencesPermissionEnforcement allows that only with this right.
+  - apiGroups: [groupmembership.io]
+    resources: [groupmembershipclusters/finalizers]
+    verbs: [update]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get, create, patch, delete]
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [create, patch]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [get, create, patch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [delete]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, patch, delete]
+  # To report in a cluster's status why a node does not start.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
+  # The Secrets of clusters: identity, heartbeat secrets and certificates.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, create, update]
+  - apiGroups: [""]
+    resources: [serviceaccounts]
+    verbs: [get, create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: groupmembership-operator-hosting
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: groupmembership-operator-hosting
 subjects:
   - {kind: ServiceAccount, name: groupmembership-operator, namespace: groupmembership-system}
 ---
@@ -109,7 +134,7 @@ roleRef:
 subjects:
   - {kind: ServiceAccount, name: groupmembership-operator, namespace: groupmembership-system}
 ---
-# The lease with which the replicas elect their leader.
+# The lease with which the replicas elect their leader, and those that record the choice of a group's cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -118,7 +143,7 @@ metadata:
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    verbs: [get, create, update, patch]
+    verbs: [get, list, create, update, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -108,6 +108,9 @@ rules:
   - apiGroups: [groupmembership.io]
     resources: [groupmembershipclusters]
     verbs: [create, update, patch, delete]
+  - apiGroups: [groupmembership.io]
+    resources: [groupmembershipclusters/scale]
+    verbs: [get, update, patch]
   # evict
   - apiGroups: [groupmembership.io]
     resources: [evidence]

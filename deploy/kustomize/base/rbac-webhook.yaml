@@ -1,4 +1,4 @@
-# The rights of the webhook: it reads clusters, groups and namespaces, and writes nothing.
+# The rights of the webhook: it reads clusters, groups, pods and namespaces, and writes only Leases in its own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -7,6 +7,9 @@ rules:
   - apiGroups: [groupmembership.io]
     resources: [groupmembershipclusters, groups]
     verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -36,6 +39,29 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: groupmembership-webhook-cluster
+subjects:
+  - {kind: ServiceAccount, name: groupmembership-webhook, namespace: groupmembership-system}
+---
+# Its replicas agree on the cluster of a group whose first pods are being created.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: groupmembership-webhook
+  namespace: groupmembership-system
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get, create, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: groupmembership-webhook
+  namespace: groupmembership-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: groupmembership-webhook
 subjects:
   - {kind: ServiceAccount, name: groupmembership-webhook, namespace: groupmembership-system}
 ---

@@ -136,4 +136,4 @@ webhooks:
     failurePolicy: Fail
     timeoutSeconds: 5
     reinvocationPolicy: IfNeeded
-    sideEffects: None
+    sideEffects: NoneOnDryRun

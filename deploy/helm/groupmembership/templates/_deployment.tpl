@@ -21,6 +21,9 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- with .root.Values.watchNamespaces -}}
 {{- $_ := set $container "env" (append $container.env (dict "name" "GM_WATCH_NAMESPACES" "value" (join "," .))) -}}
 {{- end -}}
+{{- with .root.Values.clusterNamespaces -}}
+{{- $_ := set $container "env" (append $container.env (dict "name" "GM_CLUSTER_NAMESPACES" "value" (join "," .))) -}}
+{{- end -}}
 {{- range $variable := .values.env -}}
 {{- range $container.env -}}
 {{- if eq .name $variable.name -}}{{- fail (printf "%s.env: %s is already set" $container.name .name) -}}{{- end -}}
@@ -28,6 +31,10 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- $_ := set $container "env" (append $container.env $variable) -}}
 {{- end -}}
 {{- with $image.pullSecrets -}}{{- $_ := set $spec "imagePullSecrets" . -}}{{- end -}}
+{{- $pod := .deployment.spec.template.metadata -}}
+{{- include "groupmembership.metadata" (list $pod .values.podLabels .values.podAnnotations) -}}
+{{- include "groupmembership.metadata" (list $pod .root.Values.commonLabels .root.Values.commonAnnotations) -}}
+{{- with .values.affinity -}}{{- $_ := set $spec "affinity" . -}}{{- end -}}
 {{- with .values.nodeSelector -}}{{- $_ := set $spec "nodeSelector" . -}}{{- end -}}
 {{- with .values.tolerations -}}{{- $_ := set $spec "tolerations" . -}}{{- end -}}
 {{- with .values.priorityClassName -}}{{- $_ := set $spec "priorityClassName" . -}}{{- end -}}

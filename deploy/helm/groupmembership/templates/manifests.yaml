@@ -14,6 +14,16 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version -}}
 {{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") -}}
 {{- end -}}
+{{- /* with --reuse-values from an older release, there is no value rbac */ -}}
+{{- if eq (toString (.Values.rbac).create) "false" -}}
+{{- $omitted = concat $omitted (list "ClusterRole" "ClusterRoleBinding" "Role" "RoleBinding") -}}
+{{- end -}}
+{{- $watched := .Values.watchNamespaces -}}
+{{- range .Values.clusterNamespaces -}}
+{{- if and $watched (not (has . $watched)) -}}{{- fail (printf "clusterNamespaces: %s must be in watchNamespaces too" .) -}}{{- end -}}
+{{- end -}}
+{{- $hosting := .Values.clusterNamespaces | default $watched -}}
+{{- $boundIn := dict "groupmembership-operator" $watched "groupmembership-webhook" $watched "groupmembership-operator-hosting" $hosting -}}
 {{- range $text := $texts -}}
 {{- range $document := splitList "\n---\n" $text -}}
 {{- $object := fromYaml (replace "groupmembership-system" $.Release.Namespace $document) -}}
@@ -35,21 +45,20 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- $owner := printf "%s/%s" (get $there "meta.helm.sh/release-namespace") (get $there "meta.helm.sh/release-name") -}}
 {{- if not (has $owner (list "/" (printf "%s/%s" $.Release.Namespace $.Release.Name))) -}}{{- $objects = list -}}{{- end -}}
 {{- end -}}
-{{- with $.Values.watchNamespaces -}}
-{{- if eq $object.kind "MutatingWebhookConfiguration" -}}
+{{- if and $watched (eq $object.kind "MutatingWebhookConfiguration") -}}
 {{- $selector := (first $object.webhooks).namespaceSelector -}}
-{{- $watched := dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" . -}}
-{{- $_ := set $selector "matchExpressions" (append $selector.matchExpressions $watched) -}}
-{{- else if and (eq $object.kind "ClusterRoleBinding") (has $object.metadata.name (list "groupmembership-operator" "groupmembership-webhook")) -}}
+{{- $requirement := dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" $watched -}}
+{{- $_ := set $selector "matchExpressions" (append $selector.matchExpressions $requirement) -}}
+{{- else if and $objects (eq $object.kind "ClusterRoleBinding") (get $boundIn $object.metadata.name) -}}
 {{- /* the same rights, but only in these namespaces */ -}}
 {{- $objects = list -}}
-{{- range . -}}
+{{- range get $boundIn $object.metadata.name -}}
 {{- $metadata := dict "name" (printf "%s-watched" $object.metadata.name) "namespace" . -}}
 {{- $objects = append $objects (merge (dict "kind" "RoleBinding" "metadata" $metadata) $object) -}}
 {{- end -}}
 {{- end -}}
-{{- end -}}
-{{- range $objects }}
+{{- range $objects -}}
+{{- include "groupmembership.metadata" (list .metadata $.Values.commonLabels $.Values.commonAnnotations) }}
 ---
 {{ toYaml . }}
 {{- end -}}

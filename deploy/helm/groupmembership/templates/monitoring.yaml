@@ -3,9 +3,9 @@ Objects for the Prometheus operator (monitoring.coreos.com) and for Grafana's si
 link to deploy/monitoring, which has the alerts and the dashboard. The relabelings spell out their default action,
 because Argo CD would report it as a difference.
 */ -}}
-{{- define "groupmembership.monitoringLabels" -}}
-{{- toYaml (merge (dict "app.kubernetes.io/part-of" "groupmembership") .Values.monitoring.labels) -}}
-{{- end -}}
+{{- $shared := dict -}}
+{{- $labels := merge (dict "app.kubernetes.io/part-of" "groupmembership") .Values.monitoring.labels (.Values.commonLabels | default dict) -}}
+{{- include "groupmembership.metadata" (list $shared $labels .Values.commonAnnotations) -}}
 {{- if .Values.monitoring.podMonitors.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -13,7 +13,7 @@ kind: PodMonitor
 metadata:
   name: groupmembership-operator
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "groupmembership.monitoringLabels" . | nindent 4 }}
+  {{- toYaml $shared | nindent 2 }}
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: groupmembership-operator}
@@ -30,7 +30,7 @@ kind: PodMonitor
 metadata:
   name: {{ .name }}-nodes
   namespace: {{ .namespace }}
-  labels: {{- include "groupmembership.monitoringLabels" $ | nindent 4 }}
+  {{- toYaml $shared | nindent 2 }}
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: groupmembership-node, groupmembership.io/cluster: {{ .name }}}
@@ -57,7 +57,7 @@ kind: PrometheusRule
 metadata:
   name: groupmembership
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "groupmembership.monitoringLabels" . | nindent 4 }}
+  {{- toYaml $shared | nindent 2 }}
 spec: {{- .Files.Get "monitoring/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard.enabled }}
@@ -67,7 +67,7 @@ kind: ConfigMap
 metadata:
   name: groupmembership-dashboard
   namespace: {{ .Release.Namespace }}
-  labels: {{- merge (dict "grafana_dashboard" "1") (include "groupmembership.monitoringLabels" . | fromYaml) | toYaml | nindent 4 }}
+  {{- merge (dict "labels" (dict "grafana_dashboard" "1")) $shared | toYaml | nindent 2 }}
 data:
   groupmembership.json: |- {{- .Files.Get "monitoring/dashboard.json" | nindent 4 }}
 {{- end }}

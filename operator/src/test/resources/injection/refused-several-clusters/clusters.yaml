@@ -2,8 +2,9 @@ apiVersion: groupmembership.io/v1alpha1
 kind: GroupMembershipCluster
 metadata:
   name: main
-  namespace: shop
-spec: {}
+  namespace: platform
+spec:
+  allowedNamespaces: {from: All}
 status:
   conditions:
     - {type: Ready, status: "True", reason: AllNodesReady, message: "", lastTransitionTime: "2026-01-01T00:00:00Z"}

@@ -16,6 +16,7 @@ import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.GroupObjects;
 import io.groupmembership.operator.group.OrphanSweep;
 import io.groupmembership.operator.group.follow.GroupKey;
+import io.groupmembership.operator.injection.GroupClaims;
 import io.groupmembership.operator.injection.WaitingPodEvents;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -70,6 +71,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     private final Map<ClusterKey, GroupMembershipCluster> known = new ConcurrentHashMap<>();
 
     private final WaitingPodEvents waiting;
+    private final GroupClaims claims;
     private final LatePods latePods;
     private final NonMemberEvents nonMembers;
     private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor(
@@ -94,10 +96,12 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         this.connections = connections;
         this.objects = new GroupObjects(kubernetes, watched, pods);
         this.waiting = new WaitingPodEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
+        this.claims = new GroupClaims(kubernetes, settings.systemNamespace(), InstantSource.system());
         this.latePods = new LatePods(
                 kubernetes,
                 watched,
                 objects,
+                claims,
                 key -> Optional.ofNullable(clusters.get(key)).map(one -> new AnyNode(one.http, one.nodes::get)),
                 events,
                 InstantSource.system());
@@ -129,6 +133,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         DeletedClusters deleted = new DeletedClusters(kubernetes, watched, this::remembered, this::forget);
         every(DELETED_EVERY, deleted::sweep);
         every(ORPHANS_EVERY, orphans::sweep);
+        every(adder, ORPHANS_EVERY, claims::sweep);
         every(WAITING_EVERY, () -> waiting.sweep(pods.all().flatMap(pod -> pod.waiting().stream())));
         every(BUNDLES_EVERY, connections::sweep);
         PodRights rights = new PodRights(kubernetes, pods);

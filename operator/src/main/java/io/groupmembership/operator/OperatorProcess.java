@@ -80,7 +80,7 @@ public class OperatorProcess {
                 .withReconciliationTerminationTimeout(STOP_LIMIT)
                 .withLeaderElectionConfiguration(
                         leadership.election(kubernetes, settings.systemNamespace(), instance)));
-        Set<String> namespaces = settings.watched().names();
+        Set<String> namespaces = settings.watched().ofClusters().names();
         started.register(clusters, controller -> {
             if (!namespaces.isEmpty()) {
                 controller.settingNamespaces(namespaces);

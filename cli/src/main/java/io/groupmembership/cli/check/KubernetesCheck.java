@@ -9,12 +9,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether Kubernetes can run the operator, or how the installed operator and its clusters are doing. */
 final class KubernetesCheck {
     /** The first version with sidecar containers enabled by default. */
     private static final int LEAST_MINOR = 29;
+
+    private static final int LEAST_MINOR_WITH_POLICIES = 30;
 
     private static final String INSTALL = "install it as described in docs/kubernetes.md";
     private static final String SIDECAR = "groupmembership";
@@ -40,7 +43,12 @@ final class KubernetesCheck {
 
     private record Metadata(String namespace, String name) {}
 
-    private record Cluster(Metadata metadata, @Nullable Status status) {
+    private record Cluster(
+            Metadata metadata,
+            @Nullable Wanted spec,
+            @Nullable Status status) {
+        private record Wanted(@Nullable Sharing allowedNamespaces) {}
+
         private record Status(@Nullable List<Condition> conditions) {}
 
         private record Condition(
@@ -53,12 +61,13 @@ final class KubernetesCheck {
 
     List<Finding> run() {
         try {
-            version();
+            int minor = version();
             if (kubectl("get", "crd", "groupmembershipclusters.groupmembership.io", "--ignore-not-found", "-o", "name")
                     .isBlank()) {
                 beforeInstall();
             } else {
                 installed();
+                policies(minor);
             }
         } catch (CliFailure e) {
             findings.add(Finding.failed(
@@ -75,7 +84,8 @@ final class KubernetesCheck {
         return Json.read(kubectl(arguments).getBytes(StandardCharsets.UTF_8), type);
     }
 
-    private void version() {
+    /** Returns the minor version. */
+    private int version() {
         Version.Server server = read(Version.class, "version", "-o", "json").serverVersion();
         if (server == null) {
             throw new CliFailure(1, "kubectl version reports no server");
@@ -88,6 +98,7 @@ final class KubernetesCheck {
                                 "Kubernetes " + server.gitVersion() + " has no sidecar containers",
                                 "upgrade to 1." + LEAST_MINOR + " or newer")
                         : Finding.ok("Kubernetes " + server.gitVersion()));
+        return minor;
     }
 
     // ---- before the installation
@@ -191,6 +202,22 @@ final class KubernetesCheck {
                                 "the operator fixes this within seconds of its start: read the operator's log"));
     }
 
+    private void policies(int minor) {
+        boolean possible = minor >= LEAST_MINOR_WITH_POLICIES;
+        String bound = possible ? kubectl("get", "validatingadmissionpolicybindings", "-o", "name") : "";
+        String advice = possible
+                ? "apply the chart or deploy/kustomize/base again"
+                : "upgrade to Kubernetes 1." + LEAST_MINOR_WITH_POLICIES + ", and then install the admission policies";
+        if (!bound.contains("/groupmembership-sharing")) {
+            findings.add(Finding.warning(
+                    "whoever may create a cluster can put an image into the labelled pods of other namespaces",
+                    advice));
+        }
+        if (!bound.contains("/groupmembership-operator")) {
+            findings.add(Finding.warning("the operator may delete any ClusterRoleBinding", advice));
+        }
+    }
+
     private void clusters() {
         List<Cluster> clusters = read(
                         Clusters.class, "get", "groupmembershipclusters", "--all-namespaces", "-o", "json")
@@ -214,6 +241,10 @@ final class KubernetesCheck {
                     .orElse(new Cluster.Condition("Ready", "Unknown", "the operator has not processed it yet"));
             String what = "cluster " + name + ": " + ready.message();
             findings.add(ready.status().equals("True") ? Finding.ok(what) : Finding.failed(what, describe));
+            Optional.ofNullable(cluster.spec())
+                    .map(Cluster.Wanted::allowedNamespaces)
+                    .flatMap(Sharing::served)
+                    .ifPresent(served -> findings.add(Finding.ok("cluster " + name + " is shared with " + served)));
             conditions.stream()
                     .filter(condition -> condition.status().equals("True")
                             && List.of("SharedMachine", "Paused").contains(condition.type()))

@@ -72,6 +72,7 @@ final class CheckKubernetesCommandTest {
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
         answer("get-pods", "shop/web-0|groupmembership||web|web\nshop/web-1|istio-proxy groupmembership||web|web\n");
         answer("get-events", "shop/web: exceeded quota\n");
+        answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");
         answer("get-deployments,statefulsets", "shop/web payments\n");
 
         GmRun run = check();
@@ -108,6 +109,8 @@ final class CheckKubernetesCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
         assertThat(run.out())
                 .contains("failed   Kubernetes v1.28+ has no sidecar containers")
+                .contains("warning  whoever may create a cluster can put an image into the labelled pods of other")
+                .contains("delete any ClusterRoleBinding\n         -> upgrade to Kubernetes 1.30")
                 .contains("warning  groupmembership-operator: 1 of 2 pods are available")
                 .contains("failed   groupmembership-webhook: 0 of 2 pods are available")
                 .contains("-> kubectl describe pods -n system -l app.kubernetes.io/name=groupmembership-webhook")

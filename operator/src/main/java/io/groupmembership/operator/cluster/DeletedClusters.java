@@ -51,7 +51,7 @@ public final class DeletedClusters {
 
     /** Asks the API server which clusters there are. */
     public static Set<ClusterKey> existing(KubernetesClient kubernetes, WatchedNamespaces watched) {
-        return watched.list(kubernetes.resources(GroupMembershipCluster.class), all -> all).stream()
+        return watched.ofClusters().list(kubernetes.resources(GroupMembershipCluster.class), all -> all).stream()
                 .map(ClusterKey::of)
                 .collect(Collectors.toSet());
     }

@@ -8,6 +8,9 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.group.GroupObjects;
 import io.groupmembership.operator.group.follow.GroupKey;
+import io.groupmembership.operator.injection.GroupClaim;
+import io.groupmembership.operator.injection.GroupClaims;
+import io.groupmembership.operator.injection.GroupTies;
 import io.groupmembership.operator.injection.MemberPod;
 import io.groupmembership.operator.injection.PodNamespace;
 import io.groupmembership.operator.injection.WayIn;
@@ -46,6 +49,7 @@ public final class LatePods {
     private final KubernetesClient kubernetes;
     private final WatchedNamespaces watched;
     private final GroupObjects objects;
+    private final GroupClaims claims;
     private final Function<ClusterKey, Optional<AnyNode>> nodes;
     private final EventWriter events;
     private final InstantSource clock;
@@ -56,12 +60,14 @@ public final class LatePods {
             KubernetesClient kubernetes,
             WatchedNamespaces watched,
             GroupObjects objects,
+            GroupClaims claims,
             Function<ClusterKey, Optional<AnyNode>> nodes,
             EventWriter events,
             InstantSource clock) {
         this.kubernetes = kubernetes;
         this.watched = watched;
         this.objects = objects;
+        this.claims = claims;
         this.nodes = nodes;
         this.events = events;
         this.clock = clock;
@@ -97,7 +103,7 @@ public final class LatePods {
         }
         // from the API server: an operator that has just begun to lead does not know all clusters yet
         List<GroupMembershipCluster> clusters =
-                watched.list(kubernetes.resources(GroupMembershipCluster.class), all -> all);
+                watched.ofClusters().list(kubernetes.resources(GroupMembershipCluster.class), all -> all);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (PodInfo pod : due) {
                 Attempt before = attempts.get(pod.uid());
@@ -120,11 +126,21 @@ public final class LatePods {
             case WayIn.None(String why) -> staysOut(pod, EventWriter.Type.WARNING, why);
             case WayIn.Operator _ when namespace.isEmpty() -> {}
             case WayIn.Operator way -> {
-                switch (way.choose(namespace.get(), clusters)) {
-                    case WayIn.None(String why) -> staysOut(pod, EventWriter.Type.WARNING, why);
-                    case WayIn.Chosen(ClusterKey cluster) ->
-                        add(pod, way, cluster)
-                                .ifPresentOrElse(why -> staysOut(pod, ofWait, why), () -> joined(pod, way));
+                try {
+                    GroupClaim claim = claims.read(pod.namespace(), pod.group());
+                    GroupTies ties = objects.ties(pod.namespace(), pod.group());
+                    switch (way.choose(namespace.get(), clusters, claim.clusters(), ties)) {
+                        case WayIn.None(String why) -> staysOut(pod, EventWriter.Type.WARNING, why);
+                        case WayIn.Chosen(ClusterKey cluster) -> {
+                            // if another pod was quicker, the next attempt follows it
+                            if (claim.keep().test(cluster)) {
+                                add(pod, way, cluster)
+                                        .ifPresentOrElse(why -> staysOut(pod, ofWait, why), () -> joined(pod, way));
+                            }
+                        }
+                    }
+                } catch (KubernetesClientException e) {
+                    staysOut(pod, ofWait, String.valueOf(e.getMessage()));
                 }
             }
         }
@@ -152,7 +168,7 @@ public final class LatePods {
                             pod.name(),
                             new HostPort(pod.ips().getFirst(), way.port()),
                             metadata);
-        } catch (IOException | KubernetesClientException e) {
+        } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

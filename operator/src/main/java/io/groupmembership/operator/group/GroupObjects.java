@@ -15,6 +15,7 @@ import io.groupmembership.operator.group.slice.ServiceInfoReader;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.group.slice.SliceObjects;
 import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.injection.GroupTies;
 import io.groupmembership.operator.injection.PodNamespace;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -170,6 +171,12 @@ public final class GroupObjects implements AutoCloseable {
 
     Optional<GroupObject> group(GroupKey key) {
         return groups.get(key.namespace(), key.name());
+    }
+
+    public GroupTies ties(String namespace, String group) {
+        return groups.get(namespace, group)
+                .map(object -> GroupTies.of(namespace, object.spec(), object.status()))
+                .orElse(GroupTies.NONE);
     }
 
     /** The group that a Service follows; if several groups name it, the oldest one. */

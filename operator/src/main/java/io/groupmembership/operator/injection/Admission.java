@@ -9,16 +9,19 @@ import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionResponse;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionReview;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.operator.injection.ClusterDirectory.Reading;
 import io.groupmembership.operator.injection.InjectionDecision.AlreadyInjected;
 import io.groupmembership.operator.injection.InjectionDecision.Inject;
 import io.groupmembership.operator.injection.InjectionDecision.NotOurs;
 import io.groupmembership.operator.injection.InjectionDecision.Readmit;
 import io.groupmembership.operator.injection.InjectionDecision.Refuse;
+import io.groupmembership.protocol.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
@@ -29,6 +32,7 @@ final class Admission {
     private static final Logger LOG = Logger.getLogger(Admission.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String API_VERSION = "admission.k8s.io/v1";
+    private static final int ATTEMPTS = 3;
 
     private final ClusterDirectory directory;
     private final InjectionSettings settings;
@@ -55,7 +59,11 @@ final class Admission {
             return new AdmissionAnswer.NoReview("request.uid is required");
         }
         return createsPod(request)
-                ? answer(uid, request.path("namespace").asText(), request.path("object"))
+                ? answer(
+                        uid,
+                        request.path("namespace").asText(),
+                        request.path("object"),
+                        request.path("dryRun").asBoolean())
                 : reviewed(allowed(uid), "notOurs");
     }
 
@@ -67,7 +75,7 @@ final class Admission {
                 && request.path("subResource").asText().isEmpty();
     }
 
-    private AdmissionAnswer answer(String uid, String namespace, JsonNode object) {
+    private AdmissionAnswer answer(String uid, String namespace, JsonNode object, boolean dryRun) {
         Pod pod;
         try {
             pod = JSON.treeToValue(object, Pod.class);
@@ -78,24 +86,49 @@ final class Admission {
             return unreadable(uid);
         }
         return switch (directory.read(namespace)) {
-            case Reading.Unknown(String reason) ->
-                reviewed(
-                        denied(uid, 503, "ServiceUnavailable", "can't inject the sidecar yet, try again: " + reason),
-                        "NotReady");
-            case Reading.Known known -> decided(uid, pod, object, known);
+            case Reading.Unknown(String reason) -> notYet(uid, reason);
+            case Reading.Known known -> decided(uid, pod, object, known, dryRun);
         };
     }
 
-    private AdmissionAnswer decided(String uid, Pod pod, JsonNode object, Reading.Known known) {
+    private static AdmissionAnswer notYet(String uid, String reason) {
+        return reviewed(
+                denied(uid, 503, "ServiceUnavailable", "can't inject the sidecar yet, try again: " + reason),
+                "NotReady");
+    }
+
+    /** Decides again if another pod of the group was quicker. Empty if that keeps happening. */
+    private Optional<InjectionDecision> decide(Pod pod, Reading.Known known, boolean dryRun) {
+        Optional<String> group =
+                MemberPod.group(pod).filter(name -> Names.groupProblem(name).isEmpty());
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            GroupClaim claim = group.map(
+                            name -> directory.claim(known.namespace().name(), name))
+                    .orElse(GroupClaim.NONE);
+            InjectionDecision decision = InjectionDecision.of(pod, known, claim.clusters(), settings);
+            if (dryRun || decision.cluster(pod).map(claim.keep()::test).orElse(true)) {
+                return Optional.of(decision);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private AdmissionAnswer decided(String uid, Pod pod, JsonNode object, Reading.Known known, boolean dryRun) {
         InjectionDecision decision;
         ArrayNode patch;
         try {
-            decision = InjectionDecision.of(pod, known, settings);
+            Optional<InjectionDecision> made = decide(pod, known, dryRun);
+            if (made.isEmpty()) {
+                return notYet(uid, "other pods of the group are choosing its cluster");
+            }
+            decision = made.get();
             patch = switch (decision) {
                 case Inject(InjectionPlan plan) -> PodMutator.patch(object, plan);
                 case Readmit(RestoredPod restored) -> PodMutator.patch(object, restored);
                 case AlreadyInjected _, NotOurs _, Refuse _ -> JSON.createArrayNode();
             };
+        } catch (KubernetesClientException e) {
+            return notYet(uid, "can't find or record the group's cluster: " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.errorf(
                     e,

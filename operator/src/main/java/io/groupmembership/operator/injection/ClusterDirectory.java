@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Provides what a decision needs to know about the Kubernetes cluster, usually without asking the API server. */
+/** Provides what a decision needs to know about the Kubernetes cluster. */
 public interface ClusterDirectory {
     /** What is known at the moment. */
     sealed interface Reading {
         /**
          * @param clusters of all namespaces
-         * @param groups finds the spec of a group in the namespace; an empty spec if it has no object
+         * @param groups finds a group in the namespace
          */
-        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, GroupSpec> groups)
+        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, KnownGroup> groups)
                 implements Reading {
             public Known {
                 clusters = List.copyOf(clusters);
@@ -25,7 +25,14 @@ public interface ClusterDirectory {
         record Unknown(String reason) implements Reading {}
     }
 
+    record KnownGroup(GroupSpec spec, GroupTies ties) {
+        static final KnownGroup WITHOUT_OBJECT = new KnownGroup(GroupSpec.EMPTY, GroupTies.NONE);
+    }
+
     Reading read(String namespace);
+
+    /** As {@link GroupClaims#read}. */
+    GroupClaim claim(String namespace, String group);
 
     /** Why {@link #read} can't answer yet; empty once it can. */
     Optional<String> notReady();
@@ -36,6 +43,11 @@ public interface ClusterDirectory {
             @Override
             public Reading read(String namespace) {
                 return new Reading.Unknown(reason);
+            }
+
+            @Override
+            public GroupClaim claim(String namespace, String group) {
+                throw new IllegalStateException(reason);
             }
 
             @Override

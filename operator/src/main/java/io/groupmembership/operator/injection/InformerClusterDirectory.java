@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.util.List;
@@ -15,9 +14,9 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Lists and watches clusters, namespaces and groups. Until the first two lists are complete it returns {@code Unknown}. Afterwards it
- * answers from memory, even while the API server is unreachable. It only asks the API server for unknown namespaces,
- * because pods are often created right after their namespace.
+ * Lists and watches clusters, namespaces and groups. Until the lists are complete it returns {@code Unknown}. Afterwards it
+ * answers from memory, even while the API server is unreachable. It asks the API server for claims, and for unknown
+ * namespaces, because pods are often created right after their namespace.
  */
 public final class InformerClusterDirectory implements ClusterDirectory, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(InformerClusterDirectory.class);
@@ -25,25 +24,35 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
     private final KubernetesClient client;
     private final List<SharedIndexInformer<GroupMembershipCluster>> clusters;
     private final SharedIndexInformer<Namespace> namespaces;
-
-    /** Not awaited, because only the sidecar's CPU depends on them. */
     private final SlimInformer<Group, GroupInfo> groups;
+    private final GroupClaims claims;
 
-    private record GroupInfo(String namespace, String name, String resourceVersion, GroupSpec spec)
+    private record GroupInfo(String namespace, String name, String resourceVersion, KnownGroup known)
             implements SlimInformer.Info {
         static GroupInfo of(Group group) {
             ObjectMeta metadata = group.getMetadata();
             return new GroupInfo(
-                    metadata.getNamespace(), metadata.getName(), metadata.getResourceVersion(), group.getSpec());
+                    metadata.getNamespace(),
+                    metadata.getName(),
+                    metadata.getResourceVersion(),
+                    new KnownGroup(
+                            group.getSpec(),
+                            GroupTies.of(metadata.getNamespace(), group.getSpec(), group.getStatus())));
         }
     }
 
-    public InformerClusterDirectory(KubernetesClient client, WatchedNamespaces watched) {
+    public InformerClusterDirectory(KubernetesClient client, WatchedNamespaces watched, GroupClaims claims) {
         this.client = client;
-        this.clusters = watched.select(client.resources(GroupMembershipCluster.class), all -> all).values().stream()
-                .map(objects -> objects.runnableInformer(0)
-                        .exceptionHandler((started, failure) -> triesAgain("GroupMembershipClusters", failure)))
-                .toList();
+        this.claims = claims;
+        this.clusters =
+                watched
+                        .ofClusters()
+                        .select(client.resources(GroupMembershipCluster.class), all -> all)
+                        .values()
+                        .stream()
+                        .map(objects -> objects.runnableInformer(0)
+                                .exceptionHandler((started, failure) -> triesAgain("GroupMembershipClusters", failure)))
+                        .toList();
         this.namespaces = client.namespaces()
                 .runnableInformer(0)
                 .exceptionHandler((started, failure) -> triesAgain("Namespaces", failure));
@@ -71,13 +80,21 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
                                 .flatMap(informer -> informer.getStore().list().stream())
                                 .toList(),
                         group -> groups.get(namespace, group)
-                                .map(GroupInfo::spec)
-                                .orElse(GroupSpec.EMPTY)))
+                                .map(GroupInfo::known)
+                                .orElse(KnownGroup.WITHOUT_OBJECT)))
                 .orElseGet(() -> new Reading.Unknown("can't read namespace " + namespace));
     }
 
     @Override
+    public GroupClaim claim(String namespace, String group) {
+        return claims.read(namespace, group);
+    }
+
+    @Override
     public Optional<String> notReady() {
+        if (!groups.hasSynced()) {
+            return Optional.of("the list of Groups is not complete yet");
+        }
         if (!clusters.stream().allMatch(SharedIndexInformer::hasSynced)) {
             return Optional.of("the list of GroupMembershipClusters is not complete yet");
         }

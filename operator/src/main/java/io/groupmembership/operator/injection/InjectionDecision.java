@@ -11,6 +11,7 @@ import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -43,7 +44,19 @@ public sealed interface InjectionDecision {
 
     record Refuse(Refusal refusal) implements InjectionDecision {}
 
-    static InjectionDecision of(Pod pod, ClusterDirectory.Reading.Known known, InjectionSettings settings) {
+    /** The cluster that the pod joins after this decision. */
+    default Optional<ClusterKey> cluster(Pod pod) {
+        return switch (this) {
+            case Inject(InjectionPlan plan) -> Optional.of(plan.cluster());
+            case Readmit(RestoredPod restored) -> Optional.of(restored.cluster());
+            case AlreadyInjected _ -> MemberPod.sidecarCluster(pod);
+            case NotOurs _, Refuse _ -> Optional.empty();
+        };
+    }
+
+    /** @param ofPods the clusters of the group's other pods */
+    static InjectionDecision of(
+            Pod pod, ClusterDirectory.Reading.Known known, Set<ClusterKey> ofPods, InjectionSettings settings) {
         PodNamespace namespace = known.namespace();
         List<GroupMembershipCluster> clusters = known.clusters();
         Optional<String> group = MemberPod.group(pod);
@@ -58,11 +71,22 @@ public sealed interface InjectionDecision {
             if (MemberPod.sidecar(pod).isPresent()) {
                 Optional<RestoredPod> restored = RestoredPod.of(pod, namespace, clusters);
                 WhileLeaderRules.checkInjected(pod);
-                return restored.<InjectionDecision>map(Readmit::new).orElseGet(AlreadyInjected::new);
+                InjectionDecision decision =
+                        restored.<InjectionDecision>map(Readmit::new).orElseGet(AlreadyInjected::new);
+                Optional<ClusterKey> joins = decision.cluster(pod);
+                if (joins.isPresent()) {
+                    ClusterChoice.checkStays(joins.get(), ofPods);
+                }
+                return decision;
             }
             PodRules.check(pod, group.get());
             MemberOptions options = MemberOptions.read(pod);
-            GroupMembershipCluster cluster = ClusterChoice.of(options.cluster(), namespace, clusters);
+            GroupMembershipCluster cluster = ClusterChoice.of(
+                    options.cluster(),
+                    namespace,
+                    clusters,
+                    ofPods,
+                    known.groups().apply(group.get()).ties());
             return new Inject(plan(pod, group.get(), known, options, cluster, settings));
         } catch (RefusedException e) {
             return new Refuse(e.refusal());
@@ -77,7 +101,7 @@ public sealed interface InjectionDecision {
             GroupMembershipCluster cluster,
             InjectionSettings settings) {
         PodNamespace namespace = known.namespace();
-        Heartbeat heartbeat = known.groups().apply(group).heartbeatIn(cluster.getSpec());
+        Heartbeat heartbeat = known.groups().apply(group).spec().heartbeatIn(cluster.getSpec());
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage() : template.image();

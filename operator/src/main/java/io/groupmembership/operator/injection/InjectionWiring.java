@@ -10,6 +10,7 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.time.InstantSource;
 
 /**
  * Creates the webhook's parts. In the controller role, nothing is watched, and {@code /mutate} answers that this is not
@@ -31,7 +32,10 @@ class InjectionWiring {
         if (settings.role() != OperatorSettings.Role.WEBHOOK) {
             return ClusterDirectory.closed("this process is the controller, not the webhook");
         }
-        InformerClusterDirectory directory = new InformerClusterDirectory(client.get(), settings.watched());
+        InformerClusterDirectory directory = new InformerClusterDirectory(
+                client.get(),
+                settings.watched(),
+                new GroupClaims(client.get(), settings.systemNamespace(), InstantSource.system()));
         directory.start();
         return directory;
     }

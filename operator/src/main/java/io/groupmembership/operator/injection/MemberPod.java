@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,8 @@ public final class MemberPod {
 
     /** Velero sets this on each object that it restores. */
     private static final String RESTORE_LABEL = "velero.io/restore-name";
+
+    private static final Pattern SERVER = Pattern.compile("https?://([a-z0-9-]+)\\.([a-z0-9-]+)\\.svc:[0-9]+");
 
     static final String GROUP_VARIABLE = "GM_GROUP";
     static final String SERVER_VARIABLE = "GM_SERVER";
@@ -105,6 +109,14 @@ public final class MemberPod {
                 .filter(one -> variable.equals(one.getName()))
                 .map(one -> Objects.requireNonNullElse(one.getValue(), ""))
                 .findFirst();
+    }
+
+    /** The cluster that the sidecar joins, whatever the annotation says now. */
+    static Optional<ClusterKey> sidecarCluster(Pod pod) {
+        return sidecarSetting(pod, SERVER_VARIABLE)
+                .map(SERVER::matcher)
+                .filter(Matcher::matches)
+                .map(url -> new ClusterKey(url.group(2), url.group(1)));
     }
 
     /** When the pod was restored from a backup; empty if it was not. */

@@ -21,6 +21,7 @@ public record Refusal(Reason reason, String message) {
         INVALID_LABEL("InvalidLabel", 422),
         CANNOT_STAND_BY("CannotStandBy", 422),
         AMBIGUOUS_CLUSTER("AmbiguousCluster", 422),
+        GROUP_IN_OTHER_CLUSTER("GroupInOtherCluster", 422),
         NO_SUCH_CLUSTER("NoSuchCluster", 422),
         NO_CLUSTER("NoCluster", 403),
         CLUSTER_NOT_ALLOWED("ClusterNotAllowed", 403),

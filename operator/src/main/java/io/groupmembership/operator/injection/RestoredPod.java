@@ -5,8 +5,7 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /**
  * A pod that is created with its sidecar in place, for a cluster of its own namespace. A restore creates pods before
@@ -17,8 +16,6 @@ import java.util.regex.Pattern;
  * @param warnings shown to the user who creates the pod
  */
 public record RestoredPod(ClusterKey cluster, Optional<ClusterKey> former, List<String> warnings) {
-    private static final Pattern SERVER = Pattern.compile("https?://([a-z0-9-]+)\\.([a-z0-9-]+)\\.svc:[0-9]+");
-
     /** Empty if the pod can stay as it is, and its cluster accepts it. */
     static Optional<RestoredPod> of(Pod pod, PodNamespace namespace, List<GroupMembershipCluster> clusters)
             throws RefusedException {
@@ -27,17 +24,14 @@ public record RestoredPod(ClusterKey cluster, Optional<ClusterKey> former, List<
         boolean awaited =
                 own.isPresent() && clusters.stream().map(ClusterKey::of).noneMatch(own.get()::equals);
         if (!awaited) {
-            ClusterChoice.of(MemberOptions.cluster(pod), namespace, clusters);
+            ClusterChoice.of(MemberOptions.cluster(pod), namespace, clusters, Set.of(), GroupTies.NONE);
         }
         if (own.isEmpty()) {
             return Optional.empty();
         }
         ClusterKey cluster = own.get();
-        Optional<ClusterKey> former = MemberPod.sidecarSetting(pod, MemberPod.SERVER_VARIABLE)
-                .map(SERVER::matcher)
-                .filter(Matcher::matches)
-                .map(url -> new ClusterKey(url.group(2), url.group(1)))
-                .filter(key -> key.name().equals(cluster.name()) && !key.equals(cluster));
+        Optional<ClusterKey> former =
+                MemberPod.sidecarCluster(pod).filter(key -> key.name().equals(cluster.name()) && !key.equals(cluster));
         List<String> warnings = awaited
                 ? List.of("GroupMembershipCluster " + cluster + " does not exist: the pod waits for it")
                 : List.of();

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** How a labelled pod becomes a member. Only a pod that had the label when it was created has a sidecar. */
@@ -23,9 +24,10 @@ public sealed interface WayIn {
      */
     record Operator(int port, Map<String, String> metadata, Optional<String> cluster) implements WayIn {
         /** Chooses the cluster as the webhook would. */
-        public Choice choose(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
+        public Choice choose(
+                PodNamespace namespace, List<GroupMembershipCluster> clusters, Set<ClusterKey> ofPods, GroupTies ties) {
             try {
-                return new Chosen(ClusterKey.of(ClusterChoice.of(cluster, namespace, clusters)));
+                return new Chosen(ClusterKey.of(ClusterChoice.of(cluster, namespace, clusters, ofPods, ties)));
             } catch (RefusedException e) {
                 return new None(e.refusal().message());
             }

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
  * The namespaces that this operator manages. It has no rights in any others.
  *
  * @param names empty for all namespaces
+ * @param withClusters those of them that may have clusters, while the others have only members; empty for all of them
  */
-public record WatchedNamespaces(Set<String> names) {
+public record WatchedNamespaces(Set<String> names, Set<String> withClusters) {
     public static final WatchedNamespaces ALL = new WatchedNamespaces(Set.of());
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -25,11 +26,29 @@ public record WatchedNamespaces(Set<String> names) {
     /** @throws IllegalArgumentException if Kubernetes would refuse a name */
     public WatchedNamespaces {
         names = Set.copyOf(names);
+        withClusters = Set.copyOf(withClusters);
+        check("gm.watch-namespaces", names);
+        check("gm.cluster-namespaces", withClusters);
+        if (!names.isEmpty() && !names.containsAll(withClusters)) {
+            throw new IllegalArgumentException("gm.cluster-namespaces: each must be in gm.watch-namespaces too");
+        }
+    }
+
+    public WatchedNamespaces(Set<String> names) {
+        this(names, Set.of());
+    }
+
+    private static void check(String setting, Set<String> names) {
         for (String name : names) {
             if (!NAME.matcher(name).matches()) {
-                throw new IllegalArgumentException("gm.watch-namespaces: '" + name + "' is not a valid namespace");
+                throw new IllegalArgumentException(setting + ": '" + name + "' is not a valid namespace");
             }
         }
+    }
+
+    /** The namespaces in which the operator runs clusters. */
+    public WatchedNamespaces ofClusters() {
+        return withClusters.isEmpty() ? this : new WatchedNamespaces(withClusters);
     }
 
     public boolean contains(String namespace) {
@@ -37,14 +56,14 @@ public record WatchedNamespaces(Set<String> names) {
     }
 
     /**
-     * Whether an object belongs to a cluster in one of these namespaces.
+     * Whether an object belongs to a cluster that this operator runs, or ran.
      *
      * @param name the object's name: the prefix, the cluster's namespace, the last character of the prefix as a
      *     separator, and the cluster's name
      */
     public boolean containsClusterOf(String name, String prefix) {
         int end = name.indexOf(prefix.charAt(prefix.length() - 1), prefix.length());
-        return name.startsWith(prefix) && end > 0 && contains(name.substring(prefix.length(), end));
+        return name.startsWith(prefix) && end > 0 && ofClusters().contains(name.substring(prefix.length(), end));
     }
 
     /**

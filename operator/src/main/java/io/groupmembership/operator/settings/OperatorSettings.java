@@ -32,9 +32,13 @@ public interface OperatorSettings {
     /** The namespaces to manage; all if absent. */
     Optional<Set<String>> watchNamespaces();
 
+    /** Those of them that may have clusters; all if absent. In the others, the operator needs no right to Secrets. */
+    Optional<Set<String>> clusterNamespaces();
+
     /** @throws IllegalArgumentException if a name is invalid */
     default WatchedNamespaces watched() {
-        return watchNamespaces().map(WatchedNamespaces::new).orElse(WatchedNamespaces.ALL);
+        return new WatchedNamespaces(
+                watchNamespaces().orElse(Set.of()), clusterNamespaces().orElse(Set.of()));
     }
 
     /** How long a certificate is valid. It is renewed after a third of that; changes apply to new certificates. */

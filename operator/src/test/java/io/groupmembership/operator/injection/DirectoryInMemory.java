@@ -1,7 +1,6 @@
 package io.groupmembership.operator.injection;
 
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.crds.GroupSpec;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import java.util.List;
@@ -14,7 +13,7 @@ class DirectoryInMemory implements ClusterDirectory {
     private volatile Reading reading = new Reading.Unknown("nothing was told yet");
 
     void knows(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
-        reading = new Reading.Known(namespace, clusters, _ -> GroupSpec.EMPTY);
+        reading = new Reading.Known(namespace, clusters, _ -> KnownGroup.WITHOUT_OBJECT);
     }
 
     void knowsNothing(String reason) {
@@ -24,6 +23,11 @@ class DirectoryInMemory implements ClusterDirectory {
     @Override
     public Reading read(String namespace) {
         return reading;
+    }
+
+    @Override
+    public GroupClaim claim(String namespace, String group) {
+        return GroupClaim.NONE;
     }
 
     @Override

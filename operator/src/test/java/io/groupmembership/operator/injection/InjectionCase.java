@@ -9,11 +9,14 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +69,15 @@ record InjectionCase(String name, Path directory) {
     ClusterDirectory.Reading.Known known() throws IOException {
         Path file = directory.resolve("group-spec.yaml");
         GroupSpec spec = Files.exists(file) ? YAML.readValue(file.toFile(), GroupSpec.class) : GroupSpec.EMPTY;
-        return new ClusterDirectory.Reading.Known(namespace(), clusters(), _ -> spec);
+        return new ClusterDirectory.Reading.Known(
+                namespace(), clusters(), _ -> new ClusterDirectory.KnownGroup(spec, GroupTies.NONE));
+    }
+
+    /** The clusters of the group's other pods: the lines of clusters-of-pods.txt, if there is one. */
+    Set<ClusterKey> ofPods() throws IOException {
+        Path file = directory.resolve("clusters-of-pods.txt");
+        return (Files.exists(file) ? Files.readAllLines(file) : List.<String>of())
+                .stream().map(line -> ClusterKey.parse(line, "").orElseThrow()).collect(Collectors.toSet());
     }
 
     Path expected(String file) {

@@ -106,7 +106,7 @@ class InjectionDecisionTest {
     }
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
-        return InjectionDecision.of(pod, one.known(), SETTINGS);
+        return InjectionDecision.of(pod, one.known(), one.ofPods(), SETTINGS);
     }
 
     private static JsonNode patched(JsonNode pod, ArrayNode patch) {

@@ -110,7 +110,8 @@ class PodMutatorTest {
     }
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
-        return InjectionDecision.of(pod, one.known(), new InjectionSettings("docker.io/groupmembership/sidecar:1"));
+        return InjectionDecision.of(
+                pod, one.known(), one.ofPods(), new InjectionSettings("docker.io/groupmembership/sidecar:1"));
     }
 
     private static List<String> paths(ArrayNode patch) {

@@ -275,6 +275,67 @@ class HelmIT {
         assertThatThrownBy(() -> system("--set", "watchNamespaces={Shop}")).hasMessageContaining("watchNamespaces");
     }
 
+    @Test
+    void theRightsToHostClustersApplyOnlyInTheirNamespaces() {
+        String hosting = "groupmembership-operator-hosting";
+        String chosen = system("--set", "clusterNamespaces={platform}");
+
+        assertThat(bindings(chosen, hosting)).containsExactly("RoleBinding platform");
+        assertThat(bindings(chosen, "groupmembership-operator")).containsExactly("ClusterRoleBinding ");
+        assertThat(bindings(system("--set", "watchNamespaces={shop}"), hosting)).containsExactly("RoleBinding shop");
+        assertThatThrownBy(() -> system("--set", "watchNamespaces={shop},clusterNamespaces={platform}"))
+                .hasMessageContaining("clusterNamespaces: platform must be in watchNamespaces too");
+    }
+
+    @Test
+    void labelsAndAnnotationsReachEveryObjectButNoSelector() {
+        Map<String, JsonNode> charts = objects(system(
+                "--set",
+                "commonLabels.owner=a,commonAnnotations.note=b,watchNamespaces={shop},networkPolicies.enabled=true",
+                "--set",
+                "monitoring.podMonitors.enabled=true,monitoring.alerts.enabled=true,monitoring.dashboard.enabled=true",
+                "--set",
+                "operator.podLabels.owner=c,operator.podLabels.app\\.kubernetes\\.io/name=other",
+                "--set-json",
+                "operator.podAnnotations={\"x\":\"y\"},operator.affinity={\"nodeAffinity\":{}}"));
+
+        assertThat(charts).allSatisfy((name, object) -> {
+            assertThat(object.at("/metadata/labels/owner").asText()).isEqualTo("a");
+            assertThat(object.at("/metadata/annotations/note").asText()).isEqualTo("b");
+            assertThat(object.at("/spec/selector").findValue("owner")).isNull();
+        });
+        JsonNode operator = Objects.requireNonNull(charts.get(OPERATOR)).at("/spec/template");
+        assertThat(operator.at("/metadata/labels").toString())
+                .isEqualTo("{\"app.kubernetes.io/name\":\"groupmembership-operator\",\"owner\":\"c\"}");
+        assertThat(operator.at("/metadata/annotations").toString()).isEqualTo("{\"note\":\"b\",\"x\":\"y\"}");
+        assertThat(operator.at("/spec/affinity").has("nodeAffinity")).isTrue();
+        JsonNode webhook = Objects.requireNonNull(charts.get(WEBHOOK)).at("/spec/template");
+        assertThat(webhook.at("/metadata/labels/owner").asText()).isEqualTo("a");
+        assertThat(webhook.findValue("affinity")).isNull();
+    }
+
+    @Test
+    void withoutRbacOnlyRolesAndBindingsAreLeftOut() {
+        Map<String, JsonNode> expected = objects(system("--set", "watchNamespaces={shop}"));
+
+        assertThat(expected.keySet().removeIf(name -> name.matches("(Cluster)?Role(Binding)?/.*")))
+                .isTrue();
+        assertThat(objects(system("--set", "watchNamespaces={shop},rbac.create=false")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void kubernetes129GetsEverythingButTheAdmissionPolicies() {
+        Map<String, JsonNode> expected = objects(system());
+        Map<String, JsonNode> manifests = objects(kubernetes.kustomize("deploy/kustomize/kubernetes-1.29"));
+        manifests.keySet().removeIf(name -> name.matches("(Namespace|CustomResourceDefinition)/.*"));
+
+        assertThat(expected.keySet().removeIf(name -> name.startsWith("ValidatingAdmissionPolicy")))
+                .isTrue();
+        assertThat(objects(system("--kube-version", "1.29.8-eks-1"))).isEqualTo(expected);
+        assertThat(manifests).isEqualTo(expected);
+    }
+
     /** Kind and namespace of each binding of a role. */
     private static List<String> bindings(String yaml, String clusterRole) {
         return documents(yaml).stream()

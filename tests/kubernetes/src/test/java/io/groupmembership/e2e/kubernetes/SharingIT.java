@@ -1,0 +1,244 @@
+package io.groupmembership.e2e.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A platform shares a cluster with two teams. One team has a cluster of its own too, which is paused and has no nodes.
+ * The other has only members, and the operator runs as with the chart's {@code clusterNamespaces}.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class SharingIT {
+    private static final String SYSTEM = "groupmembership-system";
+    private static final String HOSTING = "groupmembership-operator-hosting";
+    private static final String OPERATOR = "--as=system:serviceaccount:" + SYSTEM + ":groupmembership-operator";
+    private static final String ADMIN = "--as=admin-of-the-namespace";
+    private static final String DRY = "--dry-run=server";
+    private static final String CLUSTER = "groupmembership.io/cluster";
+    private static final String SHARED = "sharing-platform/shared";
+    private static final String TRUST = "trust.groupmembership.io/sharing-platform";
+    private static final String AGREED = "{from: Selector, selector: {matchLabels: {" + TRUST + ": 'true'}}}";
+
+    private final Kubernetes kubernetes = Kubernetes.get();
+    private final Namespace platform = new Namespace("sharing-platform");
+    private final Namespace team = new Namespace("sharing-team");
+    private final Namespace guests = new Namespace("sharing-guests");
+    private final List<SystemDeployment> system = List.of(SystemDeployment.operator(), SystemDeployment.webhook());
+
+    @BeforeAll
+    void aSharedClusterAndAnOwnOne() {
+        String account = "--serviceaccount=" + SYSTEM + ":groupmembership-operator";
+        for (Namespace host : List.of(platform, team)) {
+            host.kubectl("create", "rolebinding", HOSTING, "--clusterrole=" + HOSTING, account);
+        }
+        system.forEach(one -> one.set("GM_CLUSTER_NAMESPACES=" + platform.name() + "," + team.name()));
+        kubernetes.kubectl("patch", "clusterrolebinding", HOSTING, "-p", "{\"subjects\": null}");
+        platform.kubectl("create", "rolebinding", "admin", "--clusterrole=admin", "--user=admin-of-the-namespace");
+        kubernetes.kubectl("label", "namespace", team.name(), guests.name(), TRUST + "=true", "sharing-test=yes");
+        team.apply(Manifests.cluster("own", 1)
+                .replace("{name: own}", "{name: own, annotations: {groupmembership.io/paused: 'true'}}"));
+        platform.apply(Manifests.secureCluster(
+                "shared", 1, "allowedNamespaces: {from: Selector, selector: {matchLabels: {sharing-test: 'yes'}}}"));
+        platform.awaitReady("shared", 1);
+    }
+
+    @AfterAll
+    void close() {
+        kubernetes.kubectl(
+                "set",
+                "subject",
+                "clusterrolebinding",
+                HOSTING,
+                "--serviceaccount=" + SYSTEM + ":groupmembership-operator");
+        system.forEach(one -> one.set("GM_CLUSTER_NAMESPACES-"));
+        Stream.of(guests, team, platform).forEach(Namespace::close);
+    }
+
+    @Test
+    void anAdminSharesAClusterOnlyWithNamespacesThatAgree() {
+        assertThat(createAsAdmin("{from: Same}")).contains("created");
+        assertThat(createAsAdmin(AGREED)).contains("created");
+        for (String unasked : List.of(
+                "{from: All}",
+                "{from: Selector, selector: {}}",
+                AGREED.replace("/sharing-platform", "/sharing-team"),
+                "{from: Selector, selector: {matchExpressions: [{key: " + TRUST + ", operator: DoesNotExist}]}}")) {
+            assertThatThrownBy(() -> createAsAdmin(unasked)).hasMessageContaining("groupmembership-share");
+        }
+    }
+
+    @Test
+    void anAdminScalesAndDeletesASharedClusterButChangesItOnlyWithTheRightToShare() {
+        String image = "{\"sidecar\": {\"image\": \"other\"}}";
+        assertThatThrownBy(() -> patchAsAdmin(image)).hasMessageContaining("groupmembership-share");
+        assertThatThrownBy(() -> patchAsAdmin("{\"allowedNamespaces\": {\"from\": \"All\", \"selector\": null}}"))
+                .hasMessageContaining("groupmembership-share");
+
+        patchAsAdmin("{\"replicas\": 3}");
+        platform.kubectl("scale", "gmc/shared", "--replicas=3", ADMIN, DRY);
+        platform.kubectl("annotate", "gmc/shared", "a=b", OPERATOR, DRY);
+        platform.kubectl("delete", "gmc/shared", ADMIN, DRY);
+
+        kubernetes.kubectl(
+                "create", "clusterrolebinding", "sharing-test", "--clusterrole=groupmembership-share", "--group=sharers");
+        try {
+            platform.await("the right counts", () -> {
+                try {
+                    return patchAsAdmin(image, "--as-group=sharers").contains("patched");
+                } catch (IllegalStateException e) {
+                    return false;
+                }
+            });
+        } finally {
+            kubernetes.kubectl("delete", "clusterrolebinding", "sharing-test");
+        }
+    }
+
+    @Test
+    void theOwnClusterWinsUnlessTheGroupNamesAnother() {
+        assertThat(clusterOf(create("first", "first", ""))).isEqualTo("own");
+
+        team.apply(Manifests.groupWithMisses("named", "shared, namespace: " + platform.name(), 3));
+
+        team.await(
+                "the webhook knows the Group",
+                () -> kubernetes
+                        .feedKubectl(pod("named", "named", ""), "-n", team.name(), "create", "-f", "-", DRY, "-o", "yaml")
+                        .contains(CLUSTER + ": " + SHARED));
+        assertThat(claims()).as("after dry runs").doesNotContain(".named");
+    }
+
+    @Test
+    void aGroupStaysWithItsPodsUntilTheyHaveEnded() {
+        create("old", "stays", SHARED);
+        team.kubectl("annotate", "pod/old", "--overwrite", CLUSTER + "=own");
+        team.await("the operator has deleted the claim", () -> !claims().contains(".stays"));
+
+        assertThatThrownBy(() -> create("moved", "stays", "own"))
+                .hasMessageContaining("the group has pods in cluster " + SHARED);
+        assertThat(clusterOf(create("new", "stays", ""))).isEqualTo(SHARED);
+
+        for (String pod : List.of("old", "new")) {
+            team.kubectl("patch", "pod", pod, "--subresource=status", "-p", "{\"status\": {\"phase\": \"Failed\"}}");
+        }
+        kubernetes.kubectl("-n", SYSTEM, "delete", "lease", "group." + team.name() + ".stays");
+        assertThat(clusterOf(create("moved", "stays", "own"))).isEqualTo("own");
+    }
+
+    @Test
+    void podsThatAreCreatedTogetherGetOneCluster() {
+        for (int round = 0; round < 10; round++) {
+            String group = "race-" + round;
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (String cluster : List.of("own", SHARED)) {
+                    threads.execute(() -> {
+                        try {
+                            create(group + "-" + cluster.length(), group, cluster);
+                        } catch (KubernetesClientException e) {
+                            System.out.println(e.getStatus().getMessage());
+                        }
+                    });
+                }
+            }
+
+            assertThat(team.pods("groupmembership.io/group", group)).hasSize(1);
+        }
+    }
+
+    @Test
+    void aPodThatIsLabelledLateFollowsItsGroup() {
+        create("early", "late", SHARED);
+        team.apply(Manifests.plainServer("late"));
+
+        team.kubectl("label", "pod/late", "groupmembership.io/group=late");
+
+        team.awaitEvent("late", "JoinedWithoutSidecar");
+        assertThat(team.kubectl("get", "pod/late", "-o", "yaml")).contains(CLUSTER + ": " + SHARED);
+    }
+
+    @Test
+    void aNamespaceWithOnlyMembersKeepsItsSecrets() {
+        guests.apply(Manifests.groupWithService("web")).apply(Manifests.deployment("web", "web", 1));
+
+        guests.await("the leader gets traffic", () -> guests.endpoints("web-leader").size() == 1);
+        guests.await("it has its label", () -> guests.pods("groupmembership.io/leader", "web").size() == 1);
+        assertThat(guests.kubectl("auth", "can-i", "--list", OPERATOR))
+                .contains("endpointslices")
+                .doesNotContain("secrets", "statefulsets", "serviceaccounts");
+        String pod = guests.pods("app", "web").getFirst().getMetadata().getName();
+        assertThatThrownBy(() -> guests.kubectl("set", "image", "pod/" + pod, "app=other", OPERATOR, DRY))
+                .hasMessageContaining("may not change the spec of a pod");
+    }
+
+    @Test
+    void theOperatorDeletesOnlyTheBindingsOfItsNodes() {
+        String own = "clusterrolebinding/groupmembership-node-reviews:" + SHARED.replace('/', ':');
+
+        assertThat(kubernetes.kubectl("delete", own, OPERATOR, DRY)).contains("deleted");
+        assertThatThrownBy(() -> kubernetes.kubectl("delete", "clusterrolebinding/system:basic-user", OPERATOR, DRY))
+                .hasMessageContaining("only the ClusterRoleBindings of its nodes");
+        assertThatThrownBy(() -> platform.kubectl("delete", "rolebinding/admin", OPERATOR, DRY))
+                .hasMessageContaining("only RoleBindings of groupmembership-node-pods");
+    }
+
+    @Test
+    void theCheckListsSharedClusters(@TempDir Path directory) throws IOException {
+        Workstation workstation = Workstation.of(kubernetes, directory);
+
+        // it fails because of the paused cluster
+        assertThatThrownBy(() -> workstation.gm("check", "kubernetes"))
+                .hasMessageContaining("cluster " + SHARED + " is shared with the namespaces with sharing-test=yes")
+                .hasMessageNotContainingAny("/own is shared", "can put an image", "any ClusterRoleBinding");
+    }
+
+    private String createAsAdmin(String allowed) {
+        String cluster = Manifests.secureCluster("other", 1, "allowedNamespaces: " + allowed);
+        return kubernetes.feedKubectl(cluster, "-n", platform.name(), "create", "-f", "-", ADMIN, DRY);
+    }
+
+    private String patchAsAdmin(String spec, String... more) {
+        return platform.kubectl(Stream.concat(
+                        Stream.of("patch", "gmc/shared", "--type=merge", "-p", "{\"spec\": " + spec + "}", ADMIN, DRY),
+                        Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    /** No scheduler takes it. */
+    private static String pod(String name, String group, String cluster) {
+        return """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %s, labels: {groupmembership.io/group: %s}, annotations: {%s}}
+                spec: {schedulerName: none, containers: [{name: app, image: none}]}
+                """.formatted(name, group, cluster.isEmpty() ? "" : CLUSTER + ": " + cluster);
+    }
+
+    private Pod create(String name, String group, String cluster) {
+        Pod pod = team.client().getKubernetesSerialization().unmarshal(pod(name, group, cluster), Pod.class);
+        return team.client().pods().inNamespace(team.name()).resource(pod).create();
+    }
+
+    private static String clusterOf(Pod pod) {
+        return pod.getMetadata().getAnnotations().getOrDefault(CLUSTER, "");
+    }
+
+    private String claims() {
+        return kubernetes.kubectl("-n", SYSTEM, "get", "leases", "-o", "name");
+    }
+}
