@@ -6,11 +6,15 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations: [DELETE]
         apiGroups: [groupmembership.io]
         apiVersions: ["*"]
         resources: [groupmembershipclusters]
+        scope: "*"
   validations:
     - expression: "!has(oldObject.status) || !has(oldObject.status.members) || oldObject.status.members == 0"
       messageExpression: >-

@@ -7,15 +7,20 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations: [CREATE, UPDATE, DELETE]
         apiGroups: [rbac.authorization.k8s.io]
         apiVersions: [v1]
         resources: [clusterrolebindings, rolebindings]
+        scope: "*"
       - operations: [UPDATE]
         apiGroups: [""]
         apiVersions: [v1]
         resources: [pods]
+        scope: "*"
   matchConditions:
     - name: by-the-controller
       expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:groupmembership-operator$')

@@ -7,11 +7,15 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations: [CREATE, UPDATE]
         apiGroups: [groupmembership.io]
         apiVersions: ["*"]
         resources: [groupmembershipclusters]
+        scope: "*"
   variables:
     - name: spec
       expression: dyn(object).?spec.orValue({})

@@ -11,11 +11,15 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations: [CREATE]
         apiGroups: [""]
         apiVersions: [v1]
         resources: [pods]
+        scope: "*"
   matchConditions:
     # A static pod runs even if its mirror is refused, and nobody would see it then.
     - name: annotated
