@@ -4,6 +4,8 @@
 // 2. Its processes get SIGTERM when the lead goes, or at terminateAt unless an event has moved that. They get SIGKILL a
 //    stop time later, and at killAt at the latest.
 // 3. The promise goes back only when no process is left.
+// 4. The exit code is the command's only if it led until it exited or the container was stopped. Otherwise a Job would
+//    count a command that never ran, or that lost the lead halfway, as a success.
 //
 // The only call that waits is poll, and a timer ends it. So the deadlines hold whatever the sidecar does.
 #include "launcher.h"
@@ -36,6 +38,9 @@ static struct self self;
 
 // Whether to exit as soon as no process is left.
 static bool ending;
+
+// The signal that ended the launcher while the command did not lead, or 0.
+static int ended_by;
 
 static void start(const char *program, char **arguments) {
     char token[24];
@@ -125,7 +130,10 @@ static void pass_signal(int signals) {
     if (read(signals, &info, sizeof info) != sizeof info || info.ssi_signo == SIGCHLD || info.ssi_signo == SIGPIPE) {
         return;
     }
-    ending |= asks_to_end(&info);
+    if (!ending && asks_to_end(&info)) {
+        ending = true;
+        ended_by = run.phase == RUNNING ? 0 : (int)info.ssi_signo;
+    }
     if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE) {
         kill(run.pid, (int)info.ssi_signo);
     }
@@ -156,6 +164,10 @@ static void await_news(int signals, int timer) {
     poll(sources, 4, -1);
 }
 
+static int final_exit_code(void) {
+    return ended_by == 0 ? run.exit_code : 128 + ended_by;
+}
+
 static int finish(int exit_code) {
     reader_close(self.leader ? self.token : 0);
     return exit_code;
@@ -172,12 +184,12 @@ int supervise(int port, const char *program, char **arguments) {
     while (true) {
         pass_signal(signals);
         if (run.phase == STANDBY && ending) {
-            return finish(EXIT_SUCCESS);
+            return finish(final_exit_code());
         }
         reader_follow(&self);
         watch_run();
         if (run.phase == STANDBY && ending) {
-            return finish(run.exit_code);
+            return finish(final_exit_code());
         }
         if (run.phase == STANDBY && self.leader && self.kill_at == 0) {
             say("the sidecar gives no deadlines for the command: it is too old, or GM_WHILE_LEADER is not set for it");

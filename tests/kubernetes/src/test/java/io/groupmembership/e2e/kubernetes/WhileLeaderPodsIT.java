@@ -308,7 +308,7 @@ class WhileLeaderPodsIT {
         namespace.signal("bare-1", APP, "SIGUSR1");
         namespace.await(
                 "the standby has ended", () -> app("bare-1").getLastState().getTerminated() != null);
-        assertThat(app("bare-1").getLastState().getTerminated().getExitCode()).isZero();
+        assertThat(app("bare-1").getLastState().getTerminated().getExitCode()).isEqualTo(128 + 10);
         namespace.kubectl("delete", "pod", "bare-1", "bare-2", "--wait=false");
     }
 

@@ -219,8 +219,26 @@ class LauncherIT {
 
         Signal.TERM.to(standby.pid());
 
-        assertThat(exitCode(standby)).isZero();
+        assertThat(exitCode(standby)).as("a Job must not count it").isEqualTo(128 + 15);
         assertThat(read("lines")).isEmpty();
+    }
+
+    @Test
+    void aCommandThatLostTheLeadHalfwayIsNoSuccess() throws Exception {
+        Group group = new Group(cluster, "halfway").withPolicy(ENDLESS);
+        // it exits with 0 only at the second SIGTERM, so the launcher gets its own while the command still stops
+        Pod a = pod(
+                group,
+                "a",
+                "trap 'trap \"exit 0\" TERM; tell stops' TERM; work",
+                Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "60s"));
+        awaitLines("a runs");
+        drain(group, "a", true);
+        awaitLines("a runs", "stops");
+
+        Signal.TERM.to(a.launcher.pid());
+
+        assertThat(exitCode(a.launcher)).isEqualTo(128 + 15);
     }
 
     @Test
