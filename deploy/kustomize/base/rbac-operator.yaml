@@ -28,7 +28,7 @@ rules:
   # The CAs of clusters, in each namespace that has members.
   - apiGroups: [""]
     resources: [configmaps]
-    verbs: [list, create, update, delete]
+    verbs: [get, list, create, update, delete]
   # The bindings that let nodes read the pods of members.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
@@ -117,7 +117,7 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterrolebindings]
-    verbs: [list, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
     resourceNames: [groupmembership-node-reviews, groupmembership-node-pods]

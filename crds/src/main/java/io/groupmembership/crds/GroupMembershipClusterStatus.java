@@ -3,6 +3,7 @@ package io.groupmembership.crds;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups how many groups have members
  * @param members how many members all groups have in total
  * @param image the image that every node runs; absent if they differ
+ * @param storageSize what the smallest volume claim of the nodes requests; the size in the spec may go back to it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -36,7 +38,8 @@ public record GroupMembershipClusterStatus(
         List<NodeStatus> nodes,
         @Nullable Integer groups,
         @Nullable Integer members,
-        @Nullable String image) {
+        @Nullable String image,
+        @Nullable Quantity storageSize) {
     /** Condition: the spec is carried out: all requested nodes run it, vote and are ready, and a leader answers. */
     public static final String READY = "Ready";
 
@@ -46,7 +49,7 @@ public record GroupMembershipClusterStatus(
     /** Condition: nodes are being added, removed or replaced. */
     public static final String SCALING = "Scaling";
 
-    /** Condition: the requested change is unsafe; the message says what to do. */
+    /** Condition: the requested change is unsafe, or an object of the user is in the way; the message says what to do. */
     public static final String REFUSED = "Refused";
 
     /** Condition: the cluster was formed, and every volume is empty. */
@@ -76,7 +79,8 @@ public record GroupMembershipClusterStatus(
             @Nullable List<NodeStatus> nodes,
             @Nullable Integer groups,
             @Nullable Integer members,
-            @Nullable String image) {
+            @Nullable String image,
+            @Nullable Quantity storageSize) {
         this.observedGeneration = observedGeneration;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.replicas = replicas;
@@ -90,6 +94,7 @@ public record GroupMembershipClusterStatus(
         this.groups = groups;
         this.members = members;
         this.image = image;
+        this.storageSize = storageSize;
     }
 
     /** A builder that starts with these values. */
@@ -108,6 +113,7 @@ public record GroupMembershipClusterStatus(
         builder.groups = groups;
         builder.members = members;
         builder.image = image;
+        builder.storageSize = storageSize;
         return builder;
     }
 
@@ -130,6 +136,7 @@ public record GroupMembershipClusterStatus(
         private @Nullable Integer groups;
         private @Nullable Integer members;
         private @Nullable String image;
+        private @Nullable Quantity storageSize;
 
         private Builder() {}
 
@@ -198,6 +205,11 @@ public record GroupMembershipClusterStatus(
             return this;
         }
 
+        public Builder storageSize(@Nullable Quantity value) {
+            storageSize = value;
+            return this;
+        }
+
         public GroupMembershipClusterStatus build() {
             return new GroupMembershipClusterStatus(
                     observedGeneration,
@@ -212,7 +224,8 @@ public record GroupMembershipClusterStatus(
                     nodes,
                     groups,
                     members,
-                    image);
+                    image,
+                    storageSize);
         }
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The volume that contains a node's data and votes. Once the cluster is formed, the class can't be changed, and the
- * size can only grow.
+ * size can't fall below that of the smallest volume.
  *
  * @param whenScaled what to do with the volume of a node that is removed by scaling down
  */

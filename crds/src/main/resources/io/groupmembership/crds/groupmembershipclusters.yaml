@@ -75,8 +75,10 @@ spec:
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterId)
                 || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0
+                || (has(oldSelf.status.storageSize)
+                && quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.status.storageSize))) >= 0)
               fieldPath: .spec.storage.size
-              message: storage.size can't be reduced once the cluster is formed
+              message: storage.size can't be reduced once the cluster is formed, because volumes can't shrink. It can only go back to status.storageSize, if they have not grown
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterId)
                 || (has(self.spec.storage.storageClassName) == has(oldSelf.spec.storage.storageClassName)
@@ -164,7 +166,7 @@ spec:
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                 storage:
                   type: object
-                  description: The volume of a node. Once the cluster is formed, the class can't be changed, and the size can only grow.
+                  description: The volume of a node. Once the cluster is formed, the class can't be changed, and the size can't fall below status.storageSize.
                   default: {size: 1Gi, whenScaled: Retain}
                   x-kubernetes-validations:
                     - rule: quantity(string(self.size)).compareTo(quantity('256Mi')) >= 0
@@ -1078,3 +1080,8 @@ spec:
                   type: string
                   description: The image that every node runs. Absent if they differ.
                   maxLength: 512
+                storageSize:
+                  x-kubernetes-int-or-string: true
+                  description: What the smallest volume claim of the nodes requests. If the volumes can't grow, spec.storage.size may go back to it.
+                  maxLength: 32
+                  pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$

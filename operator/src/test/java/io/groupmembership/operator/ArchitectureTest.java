@@ -1,8 +1,11 @@
 package io.groupmembership.operator;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +45,21 @@ final class ArchitectureTest {
         slices().matching("io.groupmembership.operator.(*)..")
                 .should()
                 .beFreeOfCycles()
+                .check(OPERATOR);
+    }
+
+    /** The two writers get only objects that their informers have checked, and require the version of these. */
+    @Test
+    void objectsAreReplacedAndDeletedOnlyThroughTheGuard() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(Ownership|ServerSideApply|GroupWriter|SliceWriter)")
+                .should()
+                .callMethodWhere(target(owner(resideInAPackage("io.fabric8.kubernetes.client..")))
+                        .and(target(nameMatching("update|replace|createOrReplace|edit|serverSideApply|delete"))))
+                .orShould()
+                .dependOnClassesThat()
+                .haveSimpleName("ServerSideApply")
                 .check(OPERATOR);
     }
 

@@ -95,15 +95,13 @@ record CertificateSecrets(String authorityName, String servingName) {
     }
 
     private static SecretBuilder builder(Optional<Secret> before, String name, String type) {
-        SecretBuilder secret = before.map(SecretBuilder::new)
+        return before.map(SecretBuilder::new)
                 .orElseGet(() -> new SecretBuilder()
                         .withType(type)
                         .withNewMetadata()
                         .withName(name)
+                        .addToLabels(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR)
                         .endMetadata());
-        return secret.editMetadata()
-                .addToLabels(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR)
-                .endMetadata();
     }
 
     private static KeyedCertificate pair(Secret secret, String certificateKey, String keyKey)

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.util.Optional;
 
 /**
@@ -54,8 +55,9 @@ final class KubernetesCertificateObjects implements CertificateObjects {
 
     @Override
     public boolean replace(Secret secret) {
-        return ConditionalWrite.done(
-                () -> client.secrets().inNamespace(namespace).resource(secret).update());
+        // throws, so that the log names a Secret that is in the way
+        Ownership.require(secret);
+        return ConditionalWrite.done(() -> Ownership.update(client, secret));
     }
 
     /** Patches instead of updating, to keep fields of the configuration that this client does not know. */

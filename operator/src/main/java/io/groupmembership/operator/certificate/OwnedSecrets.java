@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,6 @@ record OwnedSecrets(KubernetesClient client, ObjectMeta template) implements Sec
 
     @Override
     public boolean replace(Secret secret) {
-        return ConditionalWrite.done(() -> client.resource(secret).update());
+        return ConditionalWrite.done(() -> Ownership.update(client, secret));
     }
 }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.certificates.Pem;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.net.HttpURLConnection;
 import java.security.GeneralSecurityException;
@@ -67,8 +68,8 @@ final class PublishedBundle {
     Copies read(Set<String> namespaces) {
         SequencedMap<String, Optional<ConfigMap>> copies = new TreeMap<>();
         namespaces.forEach(namespace -> copies.put(namespace, Optional.empty()));
-        for (ConfigMap map : watched.list(client.configMaps(), all -> all.withLabel(LABEL, label))) {
-            if (map.getMetadata().getName().equals(name)) {
+        for (ConfigMap map : watched.list(client.configMaps(), all -> all.withField("metadata.name", name))) {
+            if (Ownership.isOurs(map) || namespaces.contains(map.getMetadata().getNamespace())) {
                 copies.put(map.getMetadata().getNamespace(), Optional.of(map));
             }
         }
@@ -114,6 +115,10 @@ final class PublishedBundle {
         }
 
         private boolean write(String namespace, Optional<ConfigMap> before, List<X509Certificate> bundle) {
+            if (before.isPresent() && !Ownership.isOurs(before.get())) {
+                leaveAlone(namespace, Ownership.notOurs(before.get()));
+                return true;
+            }
             ConfigMapBuilder copy = before.map(ConfigMapBuilder::new)
                     .orElseGet(() -> new ConfigMapBuilder()
                             .withNewMetadata()
@@ -135,7 +140,7 @@ final class PublishedBundle {
                 if (before.isEmpty()) {
                     client.resource(wanted).create();
                 } else {
-                    client.resource(wanted).update();
+                    Ownership.update(client, wanted);
                 }
                 written.put(namespace, new Written(bundle, System.nanoTime()));
                 return true;

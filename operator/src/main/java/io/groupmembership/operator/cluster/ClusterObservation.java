@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * @param perhapsUsed these ordinals and those of volumes that are being deleted, which a running pod may still use
  * @param unbound the ordinals of claims that never had a volume, and are not waiting for one with data
  * @param small the ordinals of volumes whose claims request less than the spec
+ * @param handMade the ordinals of claims that are not the operator's, and so are never deleted
  */
 public record ClusterObservation(
         ClusterNames names,
@@ -44,7 +45,8 @@ public record ClusterObservation(
         Set<Integer> claims,
         Set<Integer> perhapsUsed,
         Set<Integer> unbound,
-        Set<Integer> small) {
+        Set<Integer> small,
+        Set<Integer> handMade) {
     public ClusterObservation {
         nodes = nodes.stream()
                 .sorted(Comparator.comparingInt(NodeSeen::ordinal))
@@ -53,6 +55,7 @@ public record ClusterObservation(
         perhapsUsed = Set.copyOf(perhapsUsed);
         unbound = Set.copyOf(unbound);
         small = Set.copyOf(small);
+        handMade = Set.copyOf(handMade);
     }
 
     /** The same, if the user had chosen to recover from this node. */
@@ -73,7 +76,8 @@ public record ClusterObservation(
                 claims,
                 perhapsUsed,
                 unbound,
-                small);
+                small,
+                handMade);
     }
 
     /** The state of the leader; if two nodes claim to lead, that of the latest term. */

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -17,12 +18,14 @@ import io.groupmembership.crds.GroupMembershipClusterSpec.StartFrom;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.node.NodeHttp;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +75,14 @@ final class ClusterObserver {
                     .findFirst();
         }
 
+        /** What the smallest claim of the nodes requests. */
+        Optional<Quantity> smallestClaim() {
+            return IntStream.range(0, observation.statefulSetReplicas().orElse(0))
+                    .mapToObj(ordinal -> claim(ordinal).flatMap(NodeResources::size))
+                    .flatMap(Optional::stream)
+                    .min(Comparator.comparing(Quantity::getNumericalAmount));
+        }
+
         boolean spreadRelaxed() {
             return NodeSpread.isRelaxed(statefulSet, observation);
         }
@@ -88,11 +100,12 @@ final class ClusterObserver {
     Observed see(GroupMembershipCluster cluster, NodeResources wanted, NodeHttp http) {
         ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
         Optional<StatefulSet> statefulSet = Optional.ofNullable(kubernetes
-                .apps()
-                .statefulSets()
-                .inNamespace(names.namespace())
-                .withName(names.statefulSet())
-                .get());
+                        .apps()
+                        .statefulSets()
+                        .inNamespace(names.namespace())
+                        .withName(names.statefulSet())
+                        .get())
+                .filter(Ownership::isOurs);
         Map<String, Pod> pods =
                 kubernetes.pods().inNamespace(names.namespace()).withLabels(names.selector()).list().getItems().stream()
                         .filter(pod -> isNode(names, pod))
@@ -124,23 +137,13 @@ final class ClusterObserver {
                         claim -> mayHaveData(claim) && claim.getMetadata().getDeletionTimestamp() == null),
                 ordinals(names, claims, ClusterObserver::mayHaveData),
                 ordinals(names, claims, claim -> !mayHaveData(claim)),
-                ordinals(names, claims, claim -> mayHaveData(claim) && wanted.isTooSmall(claim)));
+                ordinals(names, claims, claim -> mayHaveData(claim) && wanted.isTooSmall(claim)),
+                ordinals(names, claims, claim -> !Ownership.isOurs(claim)));
         return new Observed(observation, pods, statefulSet, claims, identities, http);
     }
 
-    /**
-     * Whether an object of a deleted cluster with the same name still exists. Kubernetes deletes it soon, even if
-     * somebody has started to use it.
-     */
-    Optional<ClusterStep.Wait> former(GroupMembershipCluster cluster, NodeResources wanted) {
-        return wanted.owning()
-                .flatMap(object -> Stream.ofNullable(kubernetes.resource(object).get()))
-                .filter(object -> isOfNamesake(cluster, object))
-                .findFirst()
-                .map(object -> new ClusterStep.Wait(
-                        "FormerCluster",
-                        "waiting for Kubernetes to delete " + object.getKind() + " "
-                                + object.getMetadata().getName() + " of the previous cluster with this name"));
+    Namesakes namesakes(GroupMembershipCluster cluster, NodeResources wanted) {
+        return Namesakes.read(kubernetes, cluster, wanted);
     }
 
     /** Whether the cluster was deleted since the observation began; a new one may have the same name. */
@@ -148,13 +151,6 @@ final class ClusterObserver {
         GroupMembershipCluster there = kubernetes.resource(cluster).get();
         return there == null
                 || !there.getMetadata().getUid().equals(cluster.getMetadata().getUid());
-    }
-
-    private static boolean isOfNamesake(GroupMembershipCluster cluster, HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> owner.getKind().equals(cluster.getKind())
-                        && owner.getName().equals(cluster.getMetadata().getName())
-                        && !owner.getUid().equals(cluster.getMetadata().getUid()));
     }
 
     private Optional<ControllerRevision> revision(ClusterNames names, String revision) {
@@ -225,7 +221,7 @@ final class ClusterObserver {
     }
 
     /** Whether it ever had a volume, or waits for one with existing data, such as a snapshot. */
-    private static boolean mayHaveData(PersistentVolumeClaim claim) {
+    static boolean mayHaveData(PersistentVolumeClaim claim) {
         PersistentVolumeClaimSpec spec = claim.getSpec();
         return Stream.of(spec.getVolumeName(), spec.getDataSource(), spec.getDataSourceRef(), spec.getSelector())
                 .anyMatch(Objects::nonNull);

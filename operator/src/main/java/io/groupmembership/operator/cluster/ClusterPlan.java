@@ -18,7 +18,6 @@ import io.groupmembership.operator.cluster.ClusterStep.RestartPod;
 import io.groupmembership.operator.cluster.ClusterStep.Wait;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -34,7 +33,7 @@ import java.util.stream.Stream;
  *   <li>There is no heartbeat Secret: create one, before any node runs without it.
  *   <li>The cluster was never formed, and the StatefulSet creates other volumes than the spec requests: delete it.
  *   <li>There is no StatefulSet, or somebody scaled it to zero: create it, with a pod for every node that may vote.
- *       First delete claims that never had a volume, because they may request one that can't exist.
+ *       First delete our claims that never had a volume, because they may request one that can't exist.
  *   <li>A pod's container does not run, and its template is outdated: recreate the pod.
  *   <li>The cluster was never formed: record the volume of node 0 as its founder, once. Volumes that already belong to
  *       a cluster are not taken over. If the spec asks for a backup, first wait until node 0 has received one.
@@ -132,8 +131,10 @@ final class ClusterPlan {
         if (seen.statefulSetReplicas().orElse(0) > 0) {
             return Optional.empty();
         }
-        if (seen.statefulSetReplicas().isEmpty() && !seen.unbound().isEmpty()) {
-            return Optional.of(new DropClaim(Collections.min(seen.unbound())));
+        Optional<Integer> unbound =
+                seen.unbound().stream().filter(this::mayDeleteClaim).min(Integer::compare);
+        if (seen.statefulSetReplicas().isEmpty() && unbound.isPresent()) {
+            return Optional.of(new DropClaim(unbound.get()));
         }
         int volumes = seen.identity().isPresent()
                 ? seen.claims().stream().mapToInt(ordinal -> ordinal + 1).max().orElse(0)
@@ -424,8 +425,13 @@ final class ClusterPlan {
                 .filter(ordinal -> seen.deletesVolumes()
                         && ordinal >= replicas()
                         && seen.node(ordinal).isEmpty())
+                .filter(this::mayDeleteClaim)
                 .max(Integer::compare)
                 .map(DeleteVolume::new);
+    }
+
+    private boolean mayDeleteClaim(int ordinal) {
+        return !seen.handMade().contains(ordinal);
     }
 
     /** Comes last, because Kubernetes refuses this if the storage class can't expand volumes. */

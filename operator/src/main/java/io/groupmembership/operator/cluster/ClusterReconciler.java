@@ -106,9 +106,15 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     public UpdateControl<GroupMembershipCluster> reconcile(
             GroupMembershipCluster cluster, Context<GroupMembershipCluster> context) throws InterruptedException {
         NodeResources wanted = new NodeResources(cluster, defaultImage, platform.choosesUsers());
-        Optional<ClusterStep.Wait> former = former(cluster, wanted);
-        if (former.isPresent()) {
+        Namesakes namesakes = observer.namesakes(cluster, wanted);
+        Optional<ClusterStep.Refuse> nameTaken = namesakes.refusal();
+        boolean isNew = cluster.getStatus().observedGeneration() == null;
+        Optional<ClusterStep.Wait> former = namesakes.former();
+        if (isNew && former.isPresent()) {
             return patch(cluster, unseen(cluster, Status.FALSE, former.get())).rescheduleAfter(WHILE_WAITING);
+        }
+        if (isNew && nameTaken.isPresent()) {
+            return refuse(cluster, nameTaken.get());
         }
         NodeHttp http = connections.of(cluster, wanted.owned());
         ClusterObserver.Observed sight = observer.see(cluster, wanted, http);
@@ -119,7 +125,10 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         if (step instanceof ClusterStep.Done) {
             step = HeartbeatCheck.of(cluster, sight);
         }
-        if (!isPaused(cluster)) {
+        if (nameTaken.isPresent()) {
+            // as in a pause, the certificates and the groups go on
+            step = nameTaken.get();
+        } else if (!isPaused(cluster)) {
             execution.apply(wanted, sight);
             step = carryOut(step, wanted, sight);
         } else if (!(step instanceof ClusterStep.Done)) {
@@ -171,9 +180,17 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 cluster.getStatus(), ready, step, cluster.getMetadata().getGeneration(), clock.instant());
     }
 
-    /** Waits for leftovers of a deleted cluster with the same name, only in the first reconciles. */
-    private Optional<ClusterStep.Wait> former(GroupMembershipCluster cluster, NodeResources wanted) {
-        return cluster.getStatus().observedGeneration() == null ? observer.former(cluster, wanted) : Optional.empty();
+    /** For a cluster that has no objects yet, and gets none. */
+    private UpdateControl<GroupMembershipCluster> refuse(GroupMembershipCluster cluster, ClusterStep.Refuse refusal) {
+        tell(cluster, refusal);
+        return patch(
+                        cluster,
+                        ClusterReport.refusedUnseen(
+                                cluster.getStatus(),
+                                refusal,
+                                cluster.getMetadata().getGeneration(),
+                                clock.instant()))
+                .rescheduleAfter(WHEN_DONE);
     }
 
     /** Reports a step that a node refused. A failed step is planned again at the next reconcile. */
@@ -187,8 +204,11 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         } catch (KubernetesClientException e) {
             if (step instanceof ClusterStep.GrowVolume && e.getStatus() != null) {
                 // the cluster works on its present volumes
+                String back = sight.smallestClaim()
+                        .map(size -> ". To take the change back, set spec.storage.size to " + size)
+                        .orElse("");
                 return new ClusterStep.Refuse(
-                        REFUSED, StepText.of(step) + ": " + e.getStatus().getMessage());
+                        REFUSED, StepText.of(step) + ": " + e.getStatus().getMessage() + back);
             }
             throw e;
         } catch (IOException e) {
@@ -215,8 +235,10 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
 
     private UpdateControl<GroupMembershipCluster> update(
             GroupMembershipCluster cluster, ClusterObserver.Observed sight, ClusterStep step) {
+        GroupMembershipClusterStatus.Builder before = cluster.getStatus().toBuilder();
+        sight.smallestClaim().ifPresent(before::storageSize);
         GroupMembershipClusterStatus status = ClusterReport.of(
-                cluster.getStatus(),
+                before.build(),
                 sight.observation(),
                 step,
                 sight.pods().values().stream()

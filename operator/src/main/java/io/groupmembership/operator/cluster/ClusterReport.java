@@ -70,6 +70,16 @@ public final class ClusterReport {
                 .build();
     }
 
+    /** The status of a cluster that is refused before it was observed. */
+    static GroupMembershipClusterStatus refusedUnseen(
+            GroupMembershipClusterStatus before, ClusterStep.Refuse why, long generation, Instant now) {
+        GroupMembershipClusterStatus unready =
+                unseen(before, Status.FALSE, new ClusterStep.Wait(why.reason(), why.message()), generation, now);
+        return unready.toBuilder()
+                .conditions(Conditions.with(unready.conditions(), refused(why), generation, now))
+                .build();
+    }
+
     /** Adds whether the operator is paused. */
     static GroupMembershipClusterStatus withPause(
             GroupMembershipClusterStatus status, boolean paused, long generation, Instant now) {
@@ -162,7 +172,8 @@ public final class ClusterReport {
             case ClusterStep.Wait wait ->
                 new Finding(GroupMembershipClusterStatus.READY, Status.FALSE, wait.reason(), wait.message() + why);
             case ClusterStep.Refuse refusal ->
-                new Finding(GroupMembershipClusterStatus.READY, Status.FALSE, refusal.reason(), refusal.message());
+                new Finding(
+                        GroupMembershipClusterStatus.READY, Status.FALSE, refusal.reason(), refusal.message() + why);
             default -> new Finding(GroupMembershipClusterStatus.READY, Status.FALSE, "InProgress", StepText.of(step));
         };
     }

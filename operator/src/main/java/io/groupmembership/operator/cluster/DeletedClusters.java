@@ -9,6 +9,7 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.util.Collection;
 import java.util.HashSet;
@@ -104,11 +105,8 @@ public final class DeletedClusters {
             Collection<? extends HasMetadata> objects, Set<ClusterKey> existing, Function<ClusterKey, String> name) {
         Set<String> needed = existing.stream().map(name).collect(Collectors.toSet());
         for (HasMetadata object : objects) {
-            if (!needed.contains(object.getMetadata().getName())) {
-                kubernetes
-                        .resource(object)
-                        .lockResourceVersion(object.getMetadata().getResourceVersion())
-                        .delete();
+            if (!needed.contains(object.getMetadata().getName()) && Ownership.isOurs(object)) {
+                Ownership.delete(kubernetes, object);
                 LOG.info(
                         "deleted {} {}: its cluster no longer exists",
                         object.getKind(),

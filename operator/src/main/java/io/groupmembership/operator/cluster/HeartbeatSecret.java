@@ -23,8 +23,9 @@ import java.util.random.RandomGenerator;
  * secret with a known id, the member would take its heartbeats for forgeries, and would be removed.
  */
 final class HeartbeatSecret {
+    static final String KEY = "heartbeat";
+
     private static final String DIRECTORY = "/secrets";
-    private static final String KEY = "heartbeat";
     private static final String VOLUME = "secrets";
     private static final int SECRET_BYTES = 32;
     private static final int LEAST_KEY_ID = 2;

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -42,9 +43,11 @@ import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupMembershipClusterSpec.ServiceType;
 import io.groupmembership.crds.ImagePullPolicy;
 import io.groupmembership.crds.Scheduling;
+import io.groupmembership.crds.Security;
 import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,25 +198,29 @@ final class NodeResources {
                 .build();
     }
 
-    /** The objects that Kubernetes deletes with the cluster, without their contents. */
-    Stream<HasMetadata> owning() {
-        Stream<HasMetadata> secrets = Stream.concat(
-                        Stream.of(names.heartbeatSecret()),
-                        ClusterCertificates.secrets(names.namespace(), names.name()).stream())
-                .map(name -> new SecretBuilder().withMetadata(meta(name)).build());
+    /** The objects that are kept as they should be, except the StatefulSet. */
+    Stream<HasMetadata> applied() {
         return Stream.concat(
-                Stream.of(
-                        statefulSet(0),
-                        nodesService(),
-                        clientService(),
-                        disruptionBudget(),
-                        serviceAccount(),
-                        podLooks()),
-                secrets);
+                Stream.of(nodesService(), clientService(), disruptionBudget(), serviceAccount(), podLooks()),
+                security.asksKubernetes() ? Stream.of(accessReviews()) : Stream.of());
     }
 
-    boolean asksKubernetes() {
-        return security.asksKubernetes();
+    /** All objects that the operator creates for this spec by name, some without their contents. */
+    Stream<HasMetadata> named() {
+        Security spec = cluster.getSpec().securityOrDefault();
+        List<HasMetadata> all = new ArrayList<>(List.of(statefulSet(0)));
+        applied().forEach(all::add);
+        List<String> secrets = new ArrayList<>(List.of(names.heartbeatSecret(), names.identitySecret(0)));
+        if (spec.usesTls()) {
+            String bundle = ClusterCertificates.bundleName(names.namespace(), names.name());
+            all.add(new ConfigMapBuilder().withMetadata(meta(bundle)).build());
+            if (spec.nodeSecretName() == null) {
+                secrets.addAll(ClusterCertificates.secrets(names.namespace(), names.name()));
+            }
+        }
+        secrets.forEach(
+                name -> all.add(new SecretBuilder().withMetadata(meta(name)).build()));
+        return all.stream();
     }
 
     StatefulSet statefulSet(int replicas) {
@@ -267,10 +274,15 @@ final class NodeResources {
     }
 
     boolean isTooSmall(PersistentVolumeClaim claim) {
-        return Optional.ofNullable(claim.getSpec().getResources())
-                .map(resources -> resources.getRequests().get(STORAGE))
+        return size(claim)
                 .filter(size -> size.getNumericalAmount().compareTo(volumeSize().getNumericalAmount()) < 0)
                 .isPresent();
+    }
+
+    /** The size that a claim requests. */
+    static Optional<Quantity> size(PersistentVolumeClaim claim) {
+        return Optional.ofNullable(claim.getSpec().getResources())
+                .map(resources -> resources.getRequests().get(STORAGE));
     }
 
     Quantity volumeSize() {

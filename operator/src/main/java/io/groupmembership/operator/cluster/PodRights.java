@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import io.groupmembership.operator.kubernetes.ServerSideApply;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class PodRights {
 
     private void apply(RoleBinding binding) {
         try {
-            applied.applied(binding, kubernetes.resource(binding).patch(ServerSideApply.FORCED));
+            applied.applied(binding, Ownership.apply(kubernetes, binding));
         } catch (KubernetesClientException e) {
             // try again only after a minute, to keep the log short
             applied.applied(binding, binding);

@@ -1,10 +1,9 @@
 package io.groupmembership.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.certificate.ClusterCertificates;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.util.stream.Stream;
 
 /** Gives a cluster's Secrets their owner again, which a restore drops. Otherwise they would outlast the cluster. */
@@ -21,17 +20,11 @@ final class RestoredSecrets {
                         .inNamespace(names.namespace())
                         .withName(name)
                         .get()))
-                .filter(RestoredSecrets::isOursWithoutOwner)
+                .filter(secret -> Ownership.isOurs(secret)
+                        && secret.getMetadata().getOwnerReferences().isEmpty())
                 .forEach(secret -> {
                     secret.getMetadata().setOwnerReferences(owned.getOwnerReferences());
-                    kubernetes.resource(secret).update();
+                    Ownership.update(kubernetes, secret);
                 });
-    }
-
-    /** A Secret that the user has created lacks the label. */
-    private static boolean isOursWithoutOwner(Secret secret) {
-        ObjectMeta metadata = secret.getMetadata();
-        return metadata.getOwnerReferences().isEmpty()
-                && ApiGroup.OPERATOR.equals(metadata.getLabels().get(ApiGroup.MANAGED_BY_LABEL));
     }
 }

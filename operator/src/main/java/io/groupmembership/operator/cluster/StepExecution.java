@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.operator.kubernetes.ServerSideApply;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.RecoverRequest;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Carries out steps. Each is conditional on what was observed, so a late one changes nothing. */
 final class StepExecution {
@@ -38,15 +37,9 @@ final class StepExecution {
 
     /** Updates the cluster's objects if they are due, but keeps the number of nodes. */
     void apply(NodeResources wanted, ClusterObserver.Observed sight) {
-        Stream<HasMetadata> always = Stream.of(
-                wanted.nodesService(),
-                wanted.clientService(),
-                wanted.disruptionBudget(),
-                wanted.serviceAccount(),
-                wanted.podLooks());
-        Stream<HasMetadata> asking = wanted.asksKubernetes() ? Stream.of(wanted.accessReviews()) : Stream.of();
-        Stream.concat(always, asking).filter(applied::isDue).forEach(this::apply);
+        wanted.applied().filter(applied::isDue).forEach(this::apply);
         sight.identities().forEach(this::dropInstance);
+        sight.claims().forEach(this::label);
         sight.statefulSet().ifPresent(set -> {
             HasMetadata same = statefulSet(wanted, sight, set.getSpec().getReplicas());
             if (applied.isDue(same, set)) {
@@ -67,19 +60,29 @@ final class StepExecution {
 
     /** Removes a label that older operators set. */
     private void dropInstance(Secret identity) {
-        if (identity.getMetadata().getLabels().containsKey(ClusterNames.INSTANCE_LABEL)) {
-            kubernetes
-                    .resource(new SecretBuilder(identity)
+        if (Ownership.isOurs(identity) && identity.getMetadata().getLabels().containsKey(ClusterNames.INSTANCE_LABEL)) {
+            Ownership.update(
+                    kubernetes,
+                    new SecretBuilder(identity)
                             .editMetadata()
                             .removeFromLabels(ClusterNames.INSTANCE_LABEL)
                             .endMetadata()
-                            .build())
-                    .update();
+                            .build());
+        }
+    }
+
+    /**
+     * Keeps a claim of the StatefulSet ours after a restore. The label is not in the StatefulSet's template for claims,
+     * because that can't change, and older operators could not apply theirs after a roll-back.
+     */
+    private void label(PersistentVolumeClaim claim) {
+        if (Ownership.isOurs(claim) && !Ownership.isLabelled(claim) && ClusterObserver.mayHaveData(claim)) {
+            patch(claim, Map.of(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR), Map.of());
         }
     }
 
     private void apply(HasMetadata object) {
-        applied.applied(object, kubernetes.resource(object).patch(ServerSideApply.FORCED));
+        applied.applied(object, Ownership.apply(kubernetes, object));
     }
 
     /**
@@ -174,20 +177,24 @@ final class StepExecution {
         kubernetes.resource(secret).create();
     }
 
+    /** Also for a hand-made claim: by giving it the cluster's labels, its creator has asked for the size in the spec. */
     private void enlarge(PersistentVolumeClaim claim, Quantity size) {
+        patch(claim, Map.of(), Map.of("resources", Map.of("requests", Map.of("storage", size))));
+    }
+
+    /** The UID makes it fail for a newer claim with the same name. */
+    private void patch(PersistentVolumeClaim claim, Map<String, String> labels, Map<String, ?> spec) {
+        Map<String, ?> patch =
+                Map.of("metadata", Map.of("uid", claim.getMetadata().getUid(), "labels", labels), "spec", spec);
         kubernetes
                 .resource(claim)
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"" + size + "\"}}}}");
+                        kubernetes.getKubernetesSerialization().asJson(patch));
     }
 
-    /** Deletes only the object that was observed, not a newer one with the same name. */
     private void delete(HasMetadata seen) {
-        kubernetes
-                .resource(seen)
-                .lockResourceVersion(seen.getMetadata().getResourceVersion())
-                .delete();
+        Ownership.delete(kubernetes, seen);
     }
 
     static String leaderAddress(ClusterObserver.Observed sight) throws IOException {

@@ -10,6 +10,7 @@ import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,7 @@ record GroupObject(
         ObjectMeta metadata = group.getMetadata();
         Map<String, String> annotations = metadata.getAnnotations() == null ? Map.of() : metadata.getAnnotations();
         Map<String, String> labels = metadata.getLabels() == null ? Map.of() : metadata.getLabels();
-        boolean autoCreated = "true".equals(annotations.get(ApiGroup.AUTO_CREATED_ANNOTATION));
+        boolean autoCreated = Ownership.isOurs(group);
         GroupStatus status = group.getStatus();
         return new GroupObject(
                 metadata.getNamespace().intern(),

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.operator.group.slice.ServiceInfo;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.group.slice.SliceObjects;
+import io.groupmembership.operator.kubernetes.Ownership;
 
 /**
  * Writes EndpointSlices. Each write requires the version that its plan was based on. So a late plan fails and changes
@@ -25,7 +26,7 @@ final class SliceWriter {
     }
 
     EndpointSlice update(SliceInfo slice, ServiceInfo service) {
-        return kubernetes.resource(SliceObjects.write(slice, service)).update();
+        return Ownership.update(kubernetes, SliceObjects.write(slice, service));
     }
 
     void delete(SliceInfo slice) {

@@ -9,7 +9,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -62,10 +64,8 @@ public final class GroupClaims {
     /** Deletes the Leases that no longer hold. */
     public void sweep() {
         for (Lease lease : leases.withLabel(MemberPod.GROUP_LABEL).list().getItems()) {
-            if (!isYounger(lease, HOLDS)) {
-                unlessChanged(() -> leases.resource(lease)
-                        .lockResourceVersion(lease.getMetadata().getResourceVersion())
-                        .delete());
+            if (Ownership.isOurs(lease) && !isYounger(lease, HOLDS)) {
+                unlessChanged(() -> Ownership.delete(client, lease));
             }
         }
     }
@@ -106,20 +106,22 @@ public final class GroupClaims {
     }
 
     private boolean write(Optional<Lease> before, String namespace, String group, Stream<ClusterKey> clusters) {
-        Resource<Lease> lease = leases.resource(before.map(LeaseBuilder::new)
-                .orElseGet(LeaseBuilder::new)
-                .editOrNewMetadata()
-                .withName(name(namespace, group))
-                .addToLabels(MemberPod.GROUP_LABEL, group)
-                .endMetadata()
+        Lease lease = before.map(LeaseBuilder::new)
+                .orElseGet(() -> new LeaseBuilder()
+                        .withNewMetadata()
+                        .withName(name(namespace, group))
+                        .addToLabels(MemberPod.GROUP_LABEL, group)
+                        .addToLabels(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR)
+                        .endMetadata())
                 .withNewSpec()
                 .withHolderIdentity(
                         clusters.distinct().map(ClusterKey::toString).collect(Collectors.joining(",")))
                 .withRenewTime(clock.instant().atZone(ZoneOffset.UTC))
                 .withLeaseDurationSeconds((int) HOLDS.toSeconds())
                 .endSpec()
-                .build());
-        return unlessChanged(before.isPresent() ? lease::update : lease::create);
+                .build();
+        return unlessChanged(
+                before.isPresent() ? () -> Ownership.update(client, lease) : leases.resource(lease)::create);
     }
 
     private static boolean unlessChanged(Runnable write) {

@@ -162,6 +162,43 @@ class ClusterReconcilerTest {
     }
 
     @Test
+    void aHandMadeClaimIsKept() {
+        PersistentVolumeClaim claim = claimWithoutVolume();
+        claim.getMetadata().setLabels(new ClusterNames("shop", "demo").selector());
+        kubernetes.resource(claim).create();
+
+        create();
+
+        await(() -> storageClassOfVolumes().isPresent());
+        assertThat(kubernetes.resource(claim).get()).isNotNull();
+    }
+
+    @Test
+    void aUsersSecretIsRefusedOnlyIfTheOperatorWouldHaveToWriteIt() {
+        Secret authority =
+                kubernetes.resource(usersSecret("demo-ca", "tls.key")).create();
+        Secret heartbeat =
+                kubernetes.resource(usersSecret("demo-heartbeat", "heartbeat")).create();
+
+        create();
+
+        await(() -> ready().map(Condition::getReason).isPresent());
+        assertThat(ready().orElseThrow().getMessage()).startsWith("the operator has not created Secret demo-ca, and");
+        assertThat(kubernetes.secrets().inNamespace("shop").list().getItems())
+                .containsExactlyInAnyOrder(authority, heartbeat);
+    }
+
+    private static Secret usersSecret(String name, String key) {
+        return new SecretBuilder()
+                .withNewMetadata()
+                .withNamespace("shop")
+                .withName(name)
+                .endMetadata()
+                .addToData(key, "aWQ=")
+                .build();
+    }
+
+    @Test
     void theIdentityLosesTheLabelByWhichArgoCdDeletesIt() {
         kubernetes.resource(identityOfAnOlderOperator()).create();
 
@@ -172,7 +209,7 @@ class ClusterReconcilerTest {
                 .get()
                 .getMetadata()
                 .getLabels()
-                .equals(Map.of("groupmembership.io/cluster", "demo")));
+                .equals(new ClusterNames("shop", "demo").labelsWithoutOwner()));
     }
 
     @Test
@@ -232,7 +269,7 @@ class ClusterReconcilerTest {
                 .withNewMetadata()
                 .withNamespace("shop")
                 .withName("data-demo-0")
-                .withLabels(new ClusterNames("shop", "demo").selector())
+                .withLabels(new ClusterNames("shop", "demo").labels())
                 .endMetadata()
                 .withNewSpec()
                 .endSpec()
@@ -244,8 +281,7 @@ class ClusterReconcilerTest {
                 .withNewMetadata()
                 .withNamespace("shop")
                 .withName("demo-identity")
-                .addToLabels("groupmembership.io/cluster", "demo")
-                .addToLabels("app.kubernetes.io/instance", "demo")
+                .withLabels(new ClusterNames("shop", "demo").labels())
                 .endMetadata()
                 .addToData("clusterId", "aWQ=")
                 .addToData("founder", "ZGVtby0wLjBh")

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
@@ -57,6 +58,27 @@ class DeletedClustersTest {
         assertThat(forgotten).containsExactly(ClusterKey.of(gone));
         assertThat(names(ClusterRoleBinding.class)).containsExactly("groupmembership-node-reviews:shop:there");
         assertThat(names(ConfigMap.class)).containsExactly("groupmembership-ca.shop.there");
+    }
+
+    @Test
+    void aUsersCopyOfTheCasAndAUsersBindingStay() {
+        ConfigMap copy = bundle(cluster("gone"));
+        copy.getMetadata().getLabels().put("app.kubernetes.io/managed-by", "Helm");
+        kubernetes.resource(copy).create();
+        RoleBinding binding = kubernetes
+                .resource(new RoleBindingBuilder()
+                        .withNewMetadata()
+                        .withNamespace("orders")
+                        .withName("groupmembership-node-pods.shop.demo")
+                        .endMetadata()
+                        .build())
+                .create();
+
+        new PodRights(kubernetes, new PodList(List.of(pod("orders", "shop/demo")))).sweep(_ -> true);
+        new DeletedClusters(kubernetes, WatchedNamespaces.ALL, Set::of, _ -> {}).sweep();
+
+        assertThat(names(ConfigMap.class)).hasSize(1);
+        assertThat(kubernetes.resource(binding).get()).isEqualTo(binding);
     }
 
     @Test
@@ -171,6 +193,7 @@ class DeletedClustersTest {
                 .withNamespace("elsewhere")
                 .withName("groupmembership-ca.shop." + name)
                 .addToLabels("groupmembership.io/ca-of", "shop." + name)
+                .addToLabels("app.kubernetes.io/managed-by", "operator.groupmembership.io")
                 .endMetadata()
                 .build();
     }

@@ -362,6 +362,7 @@ final class Seen {
                 claims,
                 perhapsUsed(),
                 unbound,
-                small);
+                small,
+                Set.of());
     }
 }

@@ -27,7 +27,9 @@ import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -45,6 +47,8 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     /** By the end of a path, what is refused, and with which words. */
     private final Map<String, String> refused = new ConcurrentHashMap<>();
+
+    private final AtomicReference<Optional<HasMetadata>> racing = new AtomicReference<>(Optional.empty());
 
     public ApiServerInMemory() {
         Applying objects = new Applying();
@@ -76,6 +80,11 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     public void allow(String plural) {
         refused.remove(plural);
+    }
+
+    /** Somebody else creates this object just before the next server-side apply arrives. */
+    public void beforeNextApply(HasMetadata object) {
+        racing.set(Optional.of(object));
     }
 
     /** As the controller manager does some time after the owner was deleted. */
@@ -124,11 +133,13 @@ public final class ApiServerInMemory implements AutoCloseable {
             }
             byte[] body = request.getBody().readByteArray();
             String object = path.replaceFirst("/status$", "");
+            String collection = object.substring(0, object.lastIndexOf('/'));
+            racing.getAndSet(Optional.empty())
+                    .ifPresent(other -> handleCreate(request(
+                            request, collection, Serialization.asJson(other).getBytes(StandardCharsets.UTF_8))));
             MockResponse there = handleGet(object);
             if (there.code() == HttpURLConnection.HTTP_NOT_FOUND) {
-                return object.equals(path)
-                        ? handleCreate(request(request, object.substring(0, object.lastIndexOf('/')), body))
-                        : there;
+                return object.equals(path) ? handleCreate(request(request, collection, body)) : there;
             }
             String wanted = uid(body);
             String uid = uid(there.getBody().getBytes());

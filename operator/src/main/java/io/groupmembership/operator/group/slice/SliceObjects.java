@@ -18,6 +18,7 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.group.slice.SliceEndpoint.Hints;
 import io.groupmembership.operator.group.slice.SliceSet.SlicePort;
 import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.kubernetes.Ownership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts slices to and from Kubernetes objects; a round trip changes nothing. */
 public final class SliceObjects {
     public static final String SERVICE_LABEL = "kubernetes.io/service-name";
-    public static final String MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
+    public static final String MANAGED_BY_LABEL = Ownership.SLICE_LABEL;
     private static final String HEADLESS_LABEL = "service.kubernetes.io/headless";
 
     private SliceObjects() {}
