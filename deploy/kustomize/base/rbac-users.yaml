@@ -5,7 +5,7 @@ kind: ClusterRole
 metadata: {name: groupmembership-reader}
 rules:
   - apiGroups: [groupmembership.io]
-    resources: [groups, groupmembershipclusters, members, nodes, policies, raft, removals]
+    resources: [groups, groupmembershipclusters, limits, members, namespaces, nodes, policies, raft, removals]
     verbs: [get, list, watch]
 ---
 # For the service accounts of applications; bind these three with a RoleBinding.
@@ -42,6 +42,22 @@ rules:
   - apiGroups: [groupmembership.io]
     resources: [groupmembershipclusters]
     verbs: [share]
+---
+# See what each namespace uses, set its limits, and delete its data. Bind it in the namespace of the cluster.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: groupmembership-namespaces
+  labels:
+    # the admin of the cluster's namespace can do the same with the operator's certificate
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: [groupmembership.io]
+    resources: [limits]
+    verbs: [get, update]
+  - apiGroups: [groupmembership.io]
+    resources: [namespaces]
+    verbs: [list, delete]
 ---
 # Download backups, which have all keys and values. Bind it in the namespace of the cluster.
 apiVersion: rbac.authorization.k8s.io/v1

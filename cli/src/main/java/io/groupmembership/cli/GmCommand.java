@@ -20,6 +20,8 @@ import io.groupmembership.cli.kv.KvCommand;
 import io.groupmembership.cli.local.DownCommand;
 import io.groupmembership.cli.local.StatusCommand;
 import io.groupmembership.cli.local.UpCommand;
+import io.groupmembership.cli.namespaces.LimitsCommand;
+import io.groupmembership.cli.namespaces.NamespacesCommand;
 import io.groupmembership.cli.nodes.NodesChanges;
 import io.groupmembership.cli.ui.UiCommand;
 import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
@@ -120,6 +122,8 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("policy", () -> new PolicyCommand(invocation));
         commands.put("shards", () -> new ShardsCommand(invocation));
         commands.put("kv", () -> KvCommand.commandLine(invocation));
+        commands.put("namespaces", () -> NamespacesCommand.commandLine(invocation));
+        commands.put("limits", () -> new LimitsCommand(invocation));
         commands.put("certs", () -> CertsCommand.commandLine(invocation));
         commands.put("backup", () -> new BackupCommand(invocation));
         commands.put("restore", () -> new RestoreCommand(invocation));

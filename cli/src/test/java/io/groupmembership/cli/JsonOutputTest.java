@@ -48,6 +48,11 @@ class JsonOutputTest {
                             + "'hashKey':'0','role':'leader','live':true,'members':1}]}"),
             Map.entry("GET /v1/nodes/node-1/members", "{'nodeId':'node-1','members':[]}"),
             Map.entry("GET /v1/removals", "{'removals':[]}"),
+            Map.entry(
+                    "GET /v1/namespaces",
+                    "{'namespaces':[{'namespace':'shop','used':{'groups':3},'limits':{'groups':4}}]}"),
+            Map.entry("DELETE /v1/namespaces/shop", ""),
+            Map.entry("GET /v1/limits", "{'managed':false,'defaults':{},'namespaces':{}}"),
             Map.entry("GET " + WEB, VIEW),
             Map.entry("DELETE " + WEB, ""),
             Map.entry("GET " + WEB + "/policy", "{'intervalMillis':5000,'misses':3,'maxMembers':9}"),
@@ -82,6 +87,9 @@ class JsonOutputTest {
             "leave web in",
             "leave web out",
             "watch web --events 1",
+            "namespaces",
+            "namespaces delete shop",
+            "limits",
             "kv list",
             "kv get k",
             "kv get k --version",
@@ -184,6 +192,7 @@ class JsonOutputTest {
         "kv delete k, /deleted, true",
         "groups delete web, /group, web",
         "check, /ok, true",
+        "check, /findings/4/message, namespace shop has 3 of its 4 groups",
         "check, /findings/0/level, ok",
         "version, /version, unpackaged"
     })

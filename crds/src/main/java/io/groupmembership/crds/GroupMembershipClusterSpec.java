@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param env more settings of the nodes
  * @param security of the nodes' ports
  * @param startFrom what a new cluster starts from; empty if absent
+ * @param namespaceLimits how much each namespace may use; if absent, gm can set limits
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -50,7 +51,8 @@ public record GroupMembershipClusterSpec(
         @Nullable ServiceType serviceType,
         List<EnvVar> env,
         @Nullable Security security,
-        @Nullable StartFrom startFrom) {
+        @Nullable StartFrom startFrom,
+        @Nullable NamespaceLimitsSpec namespaceLimits) {
     public static final int DEFAULT_REPLICAS = 3;
     public static final GroupMembershipClusterSpec EMPTY = builder().build();
 
@@ -90,7 +92,8 @@ public record GroupMembershipClusterSpec(
             @Nullable ServiceType serviceType,
             @Nullable List<EnvVar> env,
             @Nullable Security security,
-            @Nullable StartFrom startFrom) {
+            @Nullable StartFrom startFrom,
+            @Nullable NamespaceLimitsSpec namespaceLimits) {
         this.replicas = replicas;
         this.image = image;
         this.imagePullPolicy = imagePullPolicy;
@@ -109,6 +112,7 @@ public record GroupMembershipClusterSpec(
         this.env = env == null ? List.of() : List.copyOf(env);
         this.security = security;
         this.startFrom = startFrom;
+        this.namespaceLimits = namespaceLimits;
     }
 
     private static Map<String, String> sorted(@Nullable Map<String, String> entries) {
@@ -181,6 +185,7 @@ public record GroupMembershipClusterSpec(
         builder.env = env;
         builder.security = security;
         builder.startFrom = startFrom;
+        builder.namespaceLimits = namespaceLimits;
         return builder;
     }
 
@@ -208,6 +213,7 @@ public record GroupMembershipClusterSpec(
         private List<EnvVar> env = List.of();
         private @Nullable Security security;
         private @Nullable StartFrom startFrom;
+        private @Nullable NamespaceLimitsSpec namespaceLimits;
 
         private Builder() {}
 
@@ -301,6 +307,11 @@ public record GroupMembershipClusterSpec(
             return this;
         }
 
+        public Builder namespaceLimits(NamespaceLimitsSpec value) {
+            namespaceLimits = value;
+            return this;
+        }
+
         public GroupMembershipClusterSpec build() {
             return new GroupMembershipClusterSpec(
                     replicas,
@@ -320,7 +331,8 @@ public record GroupMembershipClusterSpec(
                     serviceType,
                     env,
                     security,
-                    startFrom);
+                    startFrom,
+                    namespaceLimits);
         }
     }
 }

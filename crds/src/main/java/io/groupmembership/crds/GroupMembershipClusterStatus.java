@@ -64,6 +64,12 @@ public record GroupMembershipClusterStatus(
     /** Condition: the user has paused the operator; absent if this never happened. */
     public static final String PAUSED = "Paused";
 
+    /** Condition: the nodes have the limits of the spec. */
+    public static final String LIMITS_APPLIED = "LimitsApplied";
+
+    /** Condition: the nodes have data of namespaces that were deleted, or that the cluster does not allow. */
+    public static final String STRAY_DATA = "StrayData";
+
     public static final GroupMembershipClusterStatus EMPTY = builder().build();
 
     public GroupMembershipClusterStatus(

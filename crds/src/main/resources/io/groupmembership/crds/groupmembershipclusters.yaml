@@ -212,7 +212,7 @@ spec:
                       maximum: 10
                 allowedNamespaces:
                   type: object
-                  description: The namespaces whose pods may join groups of this cluster.
+                  description: The namespaces whose pods may join groups of this cluster. With access control, other namespaces get no data either.
                   default: {from: Same}
                   x-kubernetes-validations:
                     - rule: self.from != 'Selector' || has(self.selector)
@@ -920,6 +920,93 @@ spec:
                   type: string
                   description: "What a new cluster starts from. Empty, or absent: nothing. Backup: it waits for gm restore --kubernetes. No effect once the cluster is formed."
                   enum: [Empty, Backup]
+                namespaceLimits:
+                  type: object
+                  description: How much each namespace may use. Each limit of a namespace is its own, or else the default, or else there is none. While this sets a limit, it replaces all those of gm limits.
+                  properties:
+                    defaults:
+                      type: object
+                      description: The limits of each namespace that does not have its own.
+                      properties:
+                        keyBytes:
+                          x-kubernetes-int-or-string: true
+                          description: Keys and values, and 64 bytes for each key, such as 8Mi.
+                          minimum: 0
+                          maxLength: 11
+                          pattern: ^[0-9]{1,9}(Ki|Mi|Gi)?$
+                        groups:
+                          type: integer
+                          format: int32
+                          description: Groups with members, a policy or shards.
+                          minimum: 0
+                          maximum: 999999999
+                        members:
+                          type: integer
+                          format: int32
+                          description: Members of all its groups.
+                          minimum: 0
+                          maximum: 999999999
+                        shards:
+                          type: integer
+                          format: int32
+                          description: Shards of all its groups.
+                          minimum: 0
+                          maximum: 999999999
+                        heartbeats:
+                          type: integer
+                          format: int32
+                          description: Heartbeats a second of members with three seats. Each such member has three in an interval.
+                          minimum: 0
+                          maximum: 999999999
+                    namespaces:
+                      type: array
+                      description: The limits of single namespaces.
+                      maxItems: 1000
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name, limits]
+                        properties:
+                          name:
+                            type: string
+                            description: The name of the namespace.
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          limits:
+                            type: object
+                            description: The limits that differ from the defaults.
+                            properties:
+                              keyBytes:
+                                x-kubernetes-int-or-string: true
+                                description: Keys and values, and 64 bytes for each key, such as 8Mi.
+                                minimum: 0
+                                maxLength: 11
+                                pattern: ^[0-9]{1,9}(Ki|Mi|Gi)?$
+                              groups:
+                                type: integer
+                                format: int32
+                                description: Groups with members, a policy or shards.
+                                minimum: 0
+                                maximum: 999999999
+                              members:
+                                type: integer
+                                format: int32
+                                description: Members of all its groups.
+                                minimum: 0
+                                maximum: 999999999
+                              shards:
+                                type: integer
+                                format: int32
+                                description: Shards of all its groups.
+                                minimum: 0
+                                maximum: 999999999
+                              heartbeats:
+                                type: integer
+                                format: int32
+                                description: Heartbeats a second of members with three seats. Each such member has three in an interval.
+                                minimum: 0
+                                maximum: 999999999
             status:
               type: object
               description: The observed state.
@@ -935,7 +1022,7 @@ spec:
                   minimum: 0
                 conditions:
                   type: array
-                  description: "The state of the cluster. Types: Ready, Formed, Scaling, Refused, DataLost, QuorumLost, SharedMachine."
+                  description: "The state of the cluster. Types: Ready, Formed, Scaling, Refused, DataLost, QuorumLost, SharedMachine, LimitsApplied, StrayData."
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]

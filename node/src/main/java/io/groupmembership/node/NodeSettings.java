@@ -125,7 +125,7 @@ public interface NodeSettings {
     Path kubernetesCredentials();
 
     /**
-     * The namespaces whose pods may join, with access=kubernetes: a label selector, as in {@code team=a}; all if
+     * The namespaces that may use the cluster, with access=kubernetes: a label selector, as in {@code team=a}; all if
      * absent.
      */
     Optional<String> allowedNamespaces();

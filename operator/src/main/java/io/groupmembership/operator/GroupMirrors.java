@@ -1,6 +1,7 @@
 package io.groupmembership.operator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.cluster.ClusterReconciler;
 import io.groupmembership.operator.cluster.ClusterReport;
@@ -20,6 +21,7 @@ import io.groupmembership.operator.injection.GroupClaims;
 import io.groupmembership.operator.injection.WaitingPodEvents;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
+import io.groupmembership.operator.namespace.NamespaceSweep;
 import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.operator.pod.NonMemberEvents;
 import io.groupmembership.operator.pod.PodInfo;
@@ -116,8 +118,10 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
             GroupMirror mirror,
             EvidenceReporter evidence,
             ReadinessReporter readiness,
-            UnlabelledPods unlabelled) {
+            UnlabelledPods unlabelled,
+            NamespaceSweep namespaces) {
         void close() {
+            namespaces.close();
             unlabelled.close();
             readiness.close();
             evidence.close();
@@ -214,6 +218,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         Following following = clusters.computeIfAbsent(key, _ -> begin(cluster, http));
         following.nodes.set(nodes);
         following.mirror.update(cluster);
+        following.namespaces.update(cluster);
     }
 
     private Following begin(GroupMembershipCluster cluster, HttpClient http) {
@@ -227,7 +232,10 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         evidence.start();
         ReadinessReporter readiness = new ReadinessReporter(pods, mirror, nodes::get, http);
         readiness.start();
-        return new Following(http, nodes, mirror, evidence, readiness, unlabelled);
+        NamespaceSweep namespaces =
+                new NamespaceSweep(cluster, nodes::get, http, kubernetes, objects::namespace, events);
+        namespaces.start();
+        return new Following(http, nodes, mirror, evidence, readiness, unlabelled, namespaces);
     }
 
     private void forget(ClusterKey cluster) {
@@ -241,6 +249,13 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         return Optional.ofNullable(clusters.get(ClusterKey.of(cluster)))
                 .flatMap(following -> following.mirror.counts())
                 .map(counts -> new ClusterReport.Counts(counts.groups(), counts.members()));
+    }
+
+    @Override
+    public List<Finding> findings(GroupMembershipCluster cluster) {
+        return Optional.ofNullable(clusters.get(ClusterKey.of(cluster)))
+                .map(following -> following.namespaces.findings())
+                .orElse(List.of());
     }
 
     void stop() {

@@ -71,6 +71,7 @@ final class ClusterCheck {
         live(nodes.nodes());
         members(nodes.nodes(), groups.groups());
         findings.addAll(LimitsCheck.run(limits));
+        findings.addAll(NamespaceCheck.run(client));
     }
 
     private static <T> T read(ApiClient client, String path, Class<T> type) {

@@ -246,8 +246,11 @@ final class KubernetesCheck {
                     .flatMap(Sharing::served)
                     .ifPresent(served -> findings.add(Finding.ok("cluster " + name + " is shared with " + served)));
             conditions.stream()
-                    .filter(condition -> condition.status().equals("True")
-                            && List.of("SharedMachine", "Paused").contains(condition.type()))
+                    .filter(condition -> condition.type().equals("LimitsApplied")
+                            ? condition.status().equals("False")
+                            : condition.status().equals("True")
+                                    && List.of("SharedMachine", "Paused", "StrayData")
+                                            .contains(condition.type()))
                     .map(condition -> Finding.warning("cluster " + name + ": " + condition.message(), describe))
                     .forEach(findings::add);
         }

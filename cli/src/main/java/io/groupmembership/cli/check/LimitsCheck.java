@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Says how full the cluster is, and warns before a limit refuses requests. */
 final class LimitsCheck {
     /** The same as in the alert. From here on, heartbeats are kept for members that need three seats. */
-    private static final int WARNING_PERCENT = 75;
+    static final int WARNING_PERCENT = 75;
 
     private LimitsCheck() {}
 

@@ -9,6 +9,8 @@ import java.util.Optional;
 /** The paths of the API. Invalid names are refused here, before a server is asked. */
 public final class ApiPath {
     public static final String GROUPS = "/v1/groups";
+    public static final String LIMITS = "/v1/limits";
+    public static final String NAMESPACES = "/v1/namespaces";
     public static final String NODES = "/v1/nodes";
     public static final String REMOVALS = "/v1/removals";
     public static final String SILENT = "/v1/silent";
@@ -16,10 +18,19 @@ public final class ApiPath {
 
     private ApiPath() {}
 
-    public static String group(String namespace, String group) {
+    public static void checkNamespace(String namespace) {
         check("namespace", namespace, Names.namespaceProblem(namespace));
+    }
+
+    public static String namespace(String namespace) {
+        checkNamespace(namespace);
+        return NAMESPACES + "/" + Request.encoded(namespace);
+    }
+
+    public static String group(String namespace, String group) {
+        String path = namespace(namespace);
         check("group", group, Names.groupProblem(group));
-        return "/v1/namespaces/" + Request.encoded(namespace) + "/groups/" + Request.encoded(group);
+        return path + "/groups/" + Request.encoded(group);
     }
 
     public static String members(String namespace, String group) {
@@ -54,8 +65,7 @@ public final class ApiPath {
     }
 
     public static String keys(String namespace) {
-        check("namespace", namespace, Names.namespaceProblem(namespace));
-        return "/v1/namespaces/" + Request.encoded(namespace) + "/kv";
+        return namespace(namespace) + "/kv";
     }
 
     public static String key(String namespace, String key) {

@@ -67,6 +67,20 @@ public sealed interface Command {
     /** Sets a group's policy. */
     record PutPolicy(GroupKey group, GroupPolicy policy) implements Command {}
 
+    /**
+     * Sets limits of namespaces.
+     *
+     * @param whole whether these replace all others
+     */
+    record PutLimits(boolean whole, List<LimitSetting> settings) implements Command {}
+
+    /**
+     * One step in deleting a namespace's data. Repeat it until the namespace is unknown.
+     *
+     * @param evicts whether to evict its members; otherwise they prevent it
+     */
+    record DeleteNamespace(String namespace, boolean evicts) implements Command {}
+
     /** A change of one key. */
     sealed interface KvWrite extends Command {
         String key();

@@ -26,7 +26,10 @@ public enum FormatLevel {
 
     /** Groups have shards. */
     SHARDS(7, 8),
-    /** A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. */
+    /**
+     * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
+     * have limits, and can be deleted.
+     */
     SEAT_MOVES(8, 9);
 
     /** The highest level that this release knows. */
@@ -58,7 +61,7 @@ public enum FormatLevel {
             case Command.IfLeader _ -> CONDITIONS;
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
-            case Command.MoveSeats _ -> SEAT_MOVES;
+            case Command.MoveSeats _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;
             case Command.PutShards _, Command.MoveShards _, Command.ReportShards _, Command.IfOwner _ -> SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;

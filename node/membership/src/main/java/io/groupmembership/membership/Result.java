@@ -1,6 +1,8 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.List;
+import java.util.Optional;
 
 /** The result of a command. */
 public sealed interface Result {
@@ -83,6 +85,32 @@ public sealed interface Result {
         /** The token is not the present one of the shard, or the shard does not exist. */
         NOT_OWNER,
         /** The member can't be fenced, so it can't own shards. */
-        NO_LEASE
+        NO_LEASE,
+        /** For this and the next four, the number is the namespace's limit. */
+        NAMESPACE_KEY_BYTES,
+        NAMESPACE_GROUPS,
+        NAMESPACE_MEMBERS,
+        NAMESPACE_SHARDS,
+        NAMESPACE_HEARTBEATS,
+        /** The limits were set as a whole. */
+        LIMITS_MANAGED,
+        /** The number is how many namespaces may have limits of their own. */
+        TOO_MANY_LIMITS,
+        UNKNOWN_NAMESPACE,
+        /** The number is how many members the namespace has. */
+        NAMESPACE_NOT_EMPTY;
+
+        /** The limit of a namespace that was reached, if that is the reason. */
+        public Optional<NamespaceLimit> limit() {
+            return Optional.ofNullable(
+                    switch (this) {
+                        case NAMESPACE_KEY_BYTES -> NamespaceLimit.KEY_BYTES;
+                        case NAMESPACE_GROUPS -> NamespaceLimit.GROUPS;
+                        case NAMESPACE_MEMBERS -> NamespaceLimit.MEMBERS;
+                        case NAMESPACE_SHARDS -> NamespaceLimit.SHARDS;
+                        case NAMESPACE_HEARTBEATS -> NamespaceLimit.HEARTBEATS;
+                        default -> null;
+                    });
+        }
     }
 }

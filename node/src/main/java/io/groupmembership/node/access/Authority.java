@@ -19,7 +19,7 @@ public interface Authority {
     /** The addresses of a pod with this uid; empty if they are unavailable. */
     CompletableFuture<Optional<Set<InetAddress>>> addressesOf(Pod pod);
 
-    /** Whether pods of a namespace may join at all. */
+    /** Whether the cluster allows a namespace: its pods may join, and it may get its first data. */
     CompletableFuture<AccessDecision> decideOn(String namespace);
 
     /** Reloads the authority's files; blocks. Unreadable files change nothing. */

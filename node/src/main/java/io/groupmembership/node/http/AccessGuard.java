@@ -75,8 +75,9 @@ public class AccessGuard {
         }
         CompletableFuture<Verdict> verdict = Credentials.authenticate(
                         http.request(), control.authority().orElseThrow())
-                .thenCompose(who -> verdict(http, who, match, path));
-        if (verdict.isDone()) {
+                .thenCompose(who -> verdict(http, who, match, path))
+                .thenCompose(first -> first instanceof Verdict.Go go ? inItsNamespace(http, go) : done(first));
+        if (verdict.isDone() && !verdict.isCompletedExceptionally()) {
             carryOut(http, verdict.join());
             return;
         }
@@ -153,6 +154,19 @@ public class AccessGuard {
             case Authentication.Refused(String reason) -> done(unauthenticated(http, wanted, reason));
             case Authentication.Unknown(String reason) -> done(unknown(http, Caller.ANONYMOUS, wanted, reason));
         };
+    }
+
+    private CompletableFuture<Verdict> inItsNamespace(RoutingContext http, Verdict.Go go) {
+        Caller caller = go.grant.caller();
+        Attributes wanted = go.grant.wanted();
+        return new NamespaceGuard(replica, control.authority().orElseThrow(), readers)
+                .decide(wanted)
+                .thenApply(decision -> switch (decision) {
+                    case AccessDecision.Allow _ -> go;
+                    case AccessDecision.Deny(String reason) ->
+                        new Verdict.Stop(forbidden(http, caller, wanted, reason));
+                    case AccessDecision.Unknown(String reason) -> unknown(http, caller, wanted, reason);
+                });
     }
 
     private static CompletableFuture<Verdict> done(Verdict verdict) {

@@ -211,7 +211,7 @@ class BadInputApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GET, /", "GET, /v1", "GET, /v2/groups", "POST, /v1/nope", "GET, /v1/namespaces/a"})
+    @CsvSource({"GET, /", "GET, /v1", "GET, /v2/groups", "POST, /v1/nope", "GET, /v1/namespaces/a/b"})
     void anUnknownPathIsAnsweredWithAProblemToo(String method, String where) {
         given().request(method, where).then().statusCode(404).contentType(Problems.MEDIA_TYPE);
     }

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
@@ -250,6 +251,8 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                         : Optional.empty(),
                 cluster.getMetadata().getGeneration(),
                 clock.instant());
+        status = ClusterReport.with(
+                status, groups.findings(cluster), cluster.getMetadata().getGeneration(), clock.instant());
         Duration delay = switch (step) {
             case ClusterStep.Done _, ClusterStep.Refuse _ -> WHEN_DONE;
             case ClusterStep.Wait _ -> WHILE_WAITING;
@@ -294,5 +297,8 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         void follow(GroupMembershipCluster cluster, List<URI> nodes, HttpClient http);
 
         Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster);
+
+        /** The conditions about its namespaces; none while they are unknown. */
+        List<Finding> findings(GroupMembershipCluster cluster);
     }
 }

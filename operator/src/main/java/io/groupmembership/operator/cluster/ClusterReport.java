@@ -100,6 +100,16 @@ public final class ClusterReport {
                 .build();
     }
 
+    /** Adds conditions that others have found. */
+    static GroupMembershipClusterStatus with(
+            GroupMembershipClusterStatus status, List<Finding> findings, long generation, Instant now) {
+        List<Condition> conditions = status.conditions();
+        for (Finding finding : findings) {
+            conditions = Conditions.with(conditions, finding, generation, now);
+        }
+        return status.toBuilder().conditions(conditions).build();
+    }
+
     /** How many groups have members, and how many members they have. */
     public record Counts(int groups, int members) {}
 

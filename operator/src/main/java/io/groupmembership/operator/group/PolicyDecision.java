@@ -26,6 +26,11 @@ sealed interface PolicyDecision {
                 maxMembers == null ? Limits.DEFAULT_MAX_MEMBERS : maxMembers);
     }
 
+    /** Whether it is the policy that the nodes give a group that has none. */
+    static boolean isDefault(Policy current) {
+        return of(wanted(GroupSpec.EMPTY, GroupMembershipClusterSpec.EMPTY), current) instanceof InForce;
+    }
+
     /** @param current as reported by a node; absent fields have their defaults */
     static PolicyDecision of(Policy wanted, Policy current) {
         boolean same = Objects.equals(wanted.intervalMillis(), current.intervalMillis())

@@ -107,6 +107,7 @@ final class PolicyWork implements WriteScheduler.Work<GroupKey> {
     private Outcome sync(GroupKey key, Policy wanted) throws InterruptedException, IOException {
         doubted.remove(key);
         NodeApi.Answer answer = nodes.policy(key);
+        boolean hasDefault = answer instanceof NodeApi.Answer.Is(Policy current) && PolicyDecision.isDefault(current);
         if (answer instanceof NodeApi.Answer.Is(Policy current)
                 && PolicyDecision.of(wanted, current) instanceof PolicyDecision.Put(Policy put)) {
             answer = nodes.putPolicy(key, put);
@@ -122,8 +123,10 @@ final class PolicyWork implements WriteScheduler.Work<GroupKey> {
             if (!state.equals(states.put(key, state))) {
                 statusChanged.accept(key);
             }
-        } else if (done) {
+        } else if (done || (hasDefault && state instanceof PolicyState.Refused)) {
+            // nothing of the deleted object is left, and trying again would take the namespace's next free group
             deleted.remove(key);
+            return Outcome.DONE;
         }
         return done ? Outcome.DONE : Outcome.FAILED;
     }

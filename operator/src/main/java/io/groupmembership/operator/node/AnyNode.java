@@ -25,7 +25,16 @@ public final class AnyNode {
 
     /** @param nodes base URLs, asked before each request */
     public AnyNode(HttpClient http, Supplier<List<URI>> nodes) {
-        this.calls = new NodeCalls(transport(http), nodes, LIMIT_FOR_EACH_NODE, NodeCalls.Retry.NEVER);
+        this(http, nodes, MAX_BYTES);
+    }
+
+    /** @param maxBytes of an answer */
+    public AnyNode(HttpClient http, Supplier<List<URI>> nodes, int maxBytes) {
+        this.calls = new NodeCalls(
+                new HttpClientTransport(http, Optional::empty, maxBytes),
+                nodes,
+                LIMIT_FOR_EACH_NODE,
+                NodeCalls.Retry.NEVER);
         this.nodes = nodes;
     }
 

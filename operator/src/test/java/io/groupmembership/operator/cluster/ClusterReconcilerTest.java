@@ -356,6 +356,11 @@ class ClusterReconcilerTest {
         public void follow(GroupMembershipCluster cluster, List<URI> nodes, HttpClient http) {}
 
         @Override
+        public List<Conditions.Finding> findings(GroupMembershipCluster cluster) {
+            return List.of();
+        }
+
+        @Override
         public Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster) {
             return Optional.empty();
         }

@@ -46,8 +46,10 @@ public final class JoinLoop {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
     /** With these problems, a node has certainly refused the join. With any other 5xx, it may have accepted it. */
-    private static final Set<String> SURELY_REFUSED =
-            Set.of(Problem.TYPE_PREFIX + "unavailable", Problem.TYPE_PREFIX + "shutting-down");
+    private static final Set<String> SURELY_REFUSED = Set.of(
+            Problem.TYPE_PREFIX + "unavailable",
+            Problem.TYPE_PREFIX + "shutting-down",
+            Problem.TYPE_PREFIX + "namespace-limit");
 
     /** The size of the agent's own metadata entry, which is omitted if the user's entries leave no room for it. */
     private static final int MAX_ASKED_BYTES = 64;

@@ -8,6 +8,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
@@ -222,6 +223,10 @@ public final class EntryCodec {
                             .putString(move.to(), TEXT_BYTES);
                 });
             }
+            case Command.PutLimits(boolean whole, List<LimitSetting> settings) ->
+                LimitCodec.write(out.putByte(27).putBoolean(whole), settings);
+            case Command.DeleteNamespace(String namespace, boolean evicts) ->
+                out.putByte(28).putString(namespace, TEXT_BYTES).putBoolean(evicts);
             case Command.Revoke(GroupKey group, String memberId, OptionalLong incarnation) -> {
                 write(out.putByte(12), group);
                 out.putString(memberId, TEXT_BYTES);
@@ -363,6 +368,8 @@ public final class EntryCodec {
                         ShardCodec.readGrants(in));
             case 25 -> new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
             case 26 -> readSeatMoves(in);
+            case 27 -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
+            case 28 -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
     }

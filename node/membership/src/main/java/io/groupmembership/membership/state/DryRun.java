@@ -42,6 +42,8 @@ final class DryRun extends MemberRules {
             case Command.IfOwner write -> new KeyRules(tables).refusalOf(write);
             case Command.PutShards put -> new ShardRules(tables).resultIfUnchanged(put);
             case Command.ReportShards report -> new ShardRules(tables).refusalOf(report);
+            case Command.PutLimits put -> tables.namespaces().limits().resultIfUnchanged(put);
+            case Command.DeleteNamespace delete -> NamespaceDeletion.refusalOf(delete, tables.namespaces());
             default -> Optional.empty();
         };
     }
@@ -55,9 +57,8 @@ final class DryRun extends MemberRules {
         NextView next = new NextView(tables, group.get(), NO_ENTRY);
         List<Result> results = new ArrayList<>();
         for (Command.Joiner joiner : join.joiners()) {
-            Optional<Result> result = joiner.keep() && !tables.kept().hasRoom(join.group(), joiner.spec())
-                    ? Optional.of(STORE_FULL)
-                    : joinWithoutChange(joiner, group.get().members().sameId(joiner.spec()), next);
+            Optional<Result> result = refusalToKeep(join.group(), joiner)
+                    .or(() -> joinWithoutChange(joiner, group.get().members().sameId(joiner.spec()), next));
             if (result.isEmpty() || (result.get() instanceof Result.Joined && changesEntry(join.group(), joiner))) {
                 return Optional.empty();
             }

@@ -5,6 +5,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.NamespaceTable.Use;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,8 @@ final class GroupState {
     private final MemberTable members = new MemberTable();
     private Optional<GroupPolicy> ownPolicy = Optional.empty();
     private @Nullable ShardState shards;
+    private long heartbeatParts;
+    private Use counted = Use.NONE;
     private long view;
     private long changedAtMillis;
     private long changedAtIndex;
@@ -98,6 +101,32 @@ final class GroupState {
             shards = shards.isBlank() ? null : shards;
             applying.events().shardsChanged(key, changed);
         }
+    }
+
+    /** The shards that count against limits: while their number changes, the larger one. */
+    int shardCount() {
+        return shards == null ? 0 : Math.max(shards.count(), shards.nextCount());
+    }
+
+    /** The heartbeats of its members with three seats, in the unit of {@link SeatLoad}. */
+    long heartbeatParts() {
+        return heartbeatParts;
+    }
+
+    void addHeartbeatParts(long parts) {
+        heartbeatParts += parts;
+    }
+
+    /** Call this after a change of the members, the policy or the number of shards. */
+    void countIn(NamespaceTable namespaces) {
+        Use before = counted;
+        counted = new Use(0, 1, isBlank() ? 0 : 1, members.size(), shardCount(), heartbeatParts);
+        namespaces.count(key.namespace(), before, counted);
+    }
+
+    /** Call this when the group is dropped. */
+    void countOut(NamespaceTable namespaces) {
+        namespaces.count(key.namespace(), counted, Use.NONE);
     }
 
     /** Whether only its view number would be lost if this group were dropped. */

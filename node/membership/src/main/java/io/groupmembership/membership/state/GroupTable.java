@@ -6,6 +6,7 @@ import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.protocol.Limits;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class GroupTable {
     private final TreeMap<GroupKey, GroupState> groups = new TreeMap<>();
     private final SeatLoad seatLoad = new SeatLoad();
+    private final NamespaceTable namespaces;
     private long viewFloor;
     private int memberCount;
 
-    GroupTable(long viewFloor) {
+    GroupTable(long viewFloor, NamespaceTable namespaces) {
+        this.namespaces = namespaces;
         this.viewFloor = viewFloor;
     }
 
@@ -31,6 +34,13 @@ final class GroupTable {
 
     Collection<GroupState> all() {
         return groups.values();
+    }
+
+    /** A copy, so that the caller may drop them. */
+    List<GroupState> of(String namespace) {
+        return groups.tailMap(new GroupKey(namespace, "")).values().stream()
+                .takeWhile(group -> group.key().namespace().equals(namespace))
+                .toList();
     }
 
     int size() {
@@ -70,7 +80,8 @@ final class GroupTable {
     void restore(GroupState group) {
         groups.put(group.key(), group);
         memberCount += group.members().size();
-        group.members().forEach(member -> seatLoad.add(member, group.policy()));
+        group.members().forEach(member -> seatLoad.add(group, member, group.policy()));
+        group.countIn(namespaces);
     }
 
     /** The group, or a new one that is not in the table yet; empty if the table is full and no group can be dropped. */
@@ -112,6 +123,7 @@ final class GroupTable {
     void drop(GroupState group, Applying applying) {
         raiseViewFloor(group.view());
         groups.remove(group.key());
+        group.countOut(namespaces);
         applying.events().groupForgotten(group.key());
     }
 }

@@ -7,6 +7,7 @@ import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.KeptMembers.Kept;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.Optional;
  */
 final class KeptTable {
     /** No namespace can begin like this. */
-    private static final String PREFIX = "_kept/";
+    static final String PREFIX = "_kept/";
 
     /** No packed spec begins with this. */
     private static final byte HELD_BACK = (byte) 255;
@@ -41,7 +42,11 @@ final class KeptTable {
     }
 
     static String key(GroupKey group, String memberId) {
-        return PREFIX + group.namespace() + "/" + group.name() + "/" + memberId;
+        return prefix(group.namespace()) + group.name() + "/" + memberId;
+    }
+
+    static String prefix(String namespace) {
+        return PREFIX + namespace + "/";
     }
 
     /** From now on, entries follow their members. */
@@ -81,8 +86,10 @@ final class KeptTable {
         return find(group, spec).filter(kept -> kept.spec().equals(spec)).isPresent();
     }
 
-    boolean hasRoom(GroupKey group, MemberSpec spec) {
-        return find(group, spec).isPresent() || store.hasRoom(key(group, spec.memberId()), spec.packed());
+    /** A member that is kept already needs no room in the store, but its namespace's limit applies if it grows. */
+    Optional<Result> lackOfRoom(GroupKey group, MemberSpec spec) {
+        return store.lackOfRoom(key(group, spec.memberId()), spec.packed())
+                .filter(lack -> find(group, spec).isEmpty() || !lack.equals(KvStore.FULL));
     }
 
     /** @param created whether the membership is new; its entry then gets a version that no late deletion names */

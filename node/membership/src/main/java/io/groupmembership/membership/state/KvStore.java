@@ -3,23 +3,34 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.state.NamespaceTable.Use;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The key-value entries, by key. Every write gets a version of its own. */
 final class KvStore {
+    static final Result FULL = new Result.Refused(Result.Refusal.STORE_FULL, Limits.STORE_BYTES);
+
     private static final int OVERHEAD_BYTES = 64;
 
     private final TreeMap<String, KvEntry> entries = new TreeMap<>();
+    private final NamespaceTable namespaces = new NamespaceTable();
     private long lastVersion;
     private long bytes;
     private int internalKeys;
 
     KvStore(long lastVersion) {
         this.lastVersion = lastVersion;
+    }
+
+    /** Where this store counts its keys. It is created here, because a store is filled before the rest of its state. */
+    NamespaceTable namespaces() {
+        return namespaces;
     }
 
     /** Why a write would change nothing; empty if it would take effect. */
@@ -29,13 +40,18 @@ final class KvStore {
         if (!write.condition().holds(version)) {
             return Optional.of(new Result.Refused(Result.Refusal.CONDITION_FAILED, version));
         }
-        if (write instanceof Command.KvPut put && !hasRoom(put.key(), put.value())) {
-            return Optional.of(new Result.Refused(Result.Refusal.STORE_FULL, Limits.STORE_BYTES));
+        if (write instanceof Command.KvPut put) {
+            return lackOfRoom(put.key(), put.value());
         }
-        if (write instanceof Command.KvDelete && before == null) {
-            return Optional.of(new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0));
-        }
-        return Optional.empty();
+        return before == null ? Optional.of(new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0)) : Optional.empty();
+    }
+
+    /** The refusal by the limit of the key's namespace, or by that of the store. */
+    Optional<Result> lackOfRoom(String key, byte[] value) {
+        long more = growth(key, entries.get(key), value);
+        return namespaceOf(key)
+                .flatMap(namespace -> namespaces.refusalOf(namespace, NamespaceLimit.KEY_BYTES, more))
+                .or(() -> bytes + more <= Limits.STORE_BYTES ? Optional.empty() : Optional.of(FULL));
     }
 
     Result put(Command.KvPut put) {
@@ -47,8 +63,7 @@ final class KvStore {
     }
 
     boolean hasRoom(String key, byte[] value) {
-        KvEntry before = entries.get(key);
-        return bytes + size(key, value) - (before == null ? 0 : size(key, before.value())) <= Limits.STORE_BYTES;
+        return lackOfRoom(key, value).isEmpty();
     }
 
     /** Writes a value, even if the store is full. */
@@ -58,7 +73,7 @@ final class KvStore {
 
     void remove(String key) {
         KvEntry before = entries.remove(key);
-        bytes -= before == null ? 0 : size(key, before.value());
+        count(key, before == null ? 0 : -size(key, before.value()));
         internalKeys -= before != null && isInternal(key) ? 1 : 0;
     }
 
@@ -84,7 +99,7 @@ final class KvStore {
 
     void restore(String key, KvEntry entry) {
         KvEntry before = entries.put(key, entry);
-        bytes += size(key, entry.value()) - (before == null ? 0 : size(key, before.value()));
+        count(key, growth(key, before, entry.value()));
         internalKeys += before == null && isInternal(key) ? 1 : 0;
     }
 
@@ -113,6 +128,24 @@ final class KvStore {
 
     Map<String, KvEntry> all() {
         return entries;
+    }
+
+    private void count(String key, long more) {
+        bytes += more;
+        namespaceOf(key).ifPresent(namespace -> namespaces.count(namespace, Use.NONE, Use.ofKeys(more)));
+    }
+
+    /** The record of a kept member belongs to the member's namespace. Other records of the nodes belong to none. */
+    static Optional<String> namespaceOf(String key) {
+        int start = key.startsWith(KeptTable.PREFIX) ? KeptTable.PREFIX.length() : 0;
+        int end = key.indexOf('/', start);
+        return end <= start || (start == 0 && isInternal(key))
+                ? Optional.empty()
+                : Optional.of(key.substring(start, end));
+    }
+
+    private static long growth(String key, @Nullable KvEntry before, byte[] value) {
+        return size(key, value) - (before == null ? 0 : size(key, before.value()));
     }
 
     /** No namespace begins like this, so clients can't use such a key. */

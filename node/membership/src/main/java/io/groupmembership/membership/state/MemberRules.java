@@ -16,7 +16,9 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for joining a group, and for the end of a membership. */
 class MemberRules {
-    static final Result STORE_FULL = new Result.Refused(Refusal.STORE_FULL, Limits.STORE_BYTES);
 
     private final Tables tables;
 
@@ -54,8 +55,9 @@ class MemberRules {
     private Result joinKept(Joiner joiner, boolean alone, NextView next) {
         GroupState group = next.group();
         MemberSpec spec = joiner.spec();
-        if (!tables.kept().hasRoom(group.key(), spec)) {
-            return STORE_FULL;
+        Optional<Result> refusal = refusalToKeep(group.key(), joiner);
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         Member current = group.members().sameId(spec);
         Result result;
@@ -69,6 +71,10 @@ class MemberRules {
             tables.kept().keep(group.key(), spec, joined.created());
         }
         return result;
+    }
+
+    final Optional<Result> refusalToKeep(GroupKey group, Joiner joiner) {
+        return joiner.keep() ? tables.kept().lackOfRoom(group, joiner.spec()) : Optional.empty();
     }
 
     private static boolean changesOnlyMetadata(Joiner joiner, Member current) {
@@ -140,6 +146,10 @@ class MemberRules {
             return Optional.of(
                     new Result.Refused(Refusal.MEMBERSHIP_ENDED, ended.get().incarnation()));
         }
+        Optional<Result> atLimit = refusalByNamespace(spec, current, next);
+        if (atLimit.isPresent()) {
+            return atLimit;
+        }
         if ((current == null || !current.hasSeats()) && lacksSeats(spec, group)) {
             return Optional.of(PolicyRule.TOO_MANY_HEARTBEATS);
         }
@@ -157,10 +167,25 @@ class MemberRules {
                 : Optional.empty();
     }
 
+    /** A joiner that takes another's place is refused only if it needs seats that the other does not have. */
+    private Optional<Result> refusalByNamespace(MemberSpec joiner, @Nullable Member replaced, NextView next) {
+        GroupState group = next.group();
+        String namespace = group.key().namespace();
+        NamespaceTable namespaces = tables.namespaces();
+        boolean addsSeats = needsSeats(joiner, group) && (replaced == null || !replaced.hasSeats());
+        return namespaces
+                .refusalOf(namespace, NamespaceLimit.MEMBERS, replaced == null ? 1 : 0)
+                .or(() -> namespaces.refusalOf(
+                        namespace, NamespaceLimit.GROUPS, replaced == null && group.isBlank() ? 1 : 0))
+                .or(() -> addsSeats ? next.refusalOfSeats() : Optional.empty());
+    }
+
+    private static boolean needsSeats(MemberSpec joiner, GroupState group) {
+        return group.policy().seats() == GroupPolicy.Seats.THREE && joiner.countsSeats();
+    }
+
     private boolean lacksSeats(MemberSpec joiner, GroupState group) {
-        return group.policy().seats() == GroupPolicy.Seats.THREE
-                && joiner.countsSeats()
-                && !tables.groups().seatLoad().hasRoomForMember(group.policy());
+        return needsSeats(joiner, group) && !tables.groups().seatLoad().hasRoomForMember(group.policy());
     }
 
     /** A joiner replaces only the incarnation that it names. Without one it never replaces a member with an agent. */
@@ -201,6 +226,28 @@ class MemberRules {
             }
             return evict(member, next);
         });
+    }
+
+    /** Evicts members that are not on their way out yet, and turns their successors away. Returns how many. */
+    int evictAll(GroupState group, int most, Applying applying) {
+        List<Member> members = Arrays.stream(group.members().toArray())
+                .filter(member -> member.revocation() == null
+                        || member.revocation().successor().isPresent())
+                .limit(most)
+                .toList();
+        NextView next = new NextView(tables, group, applying);
+        for (Member member : members) {
+            if (member.hasLease()) {
+                LeaveReason reason = member.revocation() == null
+                        ? LeaveReason.EVICTED
+                        : member.revocation().reason();
+                Result _ = revoke(member, new Revocation(reason, Optional.empty()), next);
+            } else {
+                next.remove(member, LeaveReason.EVICTED, Evidence.NONE);
+            }
+        }
+        next.install();
+        return members.size();
     }
 
     private Result evict(Member member, NextView next) {
@@ -383,6 +430,8 @@ class MemberRules {
             member.revocation()
                     .successor()
                     .filter(successor -> !lacksSeats(successor, next.group()))
+                    .filter(successor ->
+                            refusalByNamespace(successor, member, next).isEmpty())
                     .ifPresent(next::add);
         }
     }

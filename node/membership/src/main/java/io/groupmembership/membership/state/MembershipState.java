@@ -95,13 +95,14 @@ public final class MembershipState {
         this.appliedIndex = appliedIndex;
         this.tables = new Tables(
                 new Numbers(recoveryEpoch, joinCounter),
-                new GroupTable(viewFloor),
+                new GroupTable(viewFloor, store.namespaces()),
                 nodeTable,
                 history,
                 new RemovalRecords(),
                 store,
                 new KeptTable(store),
-                new KeyHistory());
+                new KeyHistory(),
+                store.namespaces());
         tables.keyHistory().forgetUpTo(position());
         this.members = rules.members().apply(tables);
         this.nodes = rules.nodes().apply(tables);
@@ -153,13 +154,19 @@ public final class MembershipState {
     }
 
     /**
-     * Whether a joiner has to wait. This result is not kept: the joiner asks again, perhaps with the same key, and must
-     * get the latest answer.
+     * Whether a joiner has to wait, or a namespace is at its limit. This result is not kept: the caller asks again,
+     * perhaps with the same key, and must get the latest answer.
      */
     private static boolean isPending(Result result) {
-        return result instanceof Result.Joins joins
-                && joins.results().size() == 1
-                && joins.results().getFirst() instanceof Result.Revoked;
+        if (result instanceof Result.Joins(List<Result> joins) && joins.size() == 1) {
+            return joins.getFirst() instanceof Result.Revoked || isAtLimit(joins.getFirst());
+        }
+        return isAtLimit(result);
+    }
+
+    private static boolean isAtLimit(Result result) {
+        return result instanceof Result.Refused refused
+                && refused.reason().limit().isPresent();
     }
 
     private Result apply(Command command, Applying applying) {
@@ -187,6 +194,9 @@ public final class MembershipState {
             case Command.Amend amend -> members.amend(amend, applying);
             case Command.Rejoin rejoin -> members.rejoin(rejoin, applying);
             case Command.DeleteGroup delete -> members.deleteGroup(delete, applying);
+            case Command.PutLimits put -> tables.namespaces().limits().put(put);
+            case Command.DeleteNamespace delete ->
+                new NamespaceDeletion(tables, members, keys).delete(delete, applying);
         };
     }
 
@@ -537,5 +547,6 @@ public final class MembershipState {
             RemovalRecords removals,
             KvStore store,
             KeptTable kept,
-            KeyHistory keyHistory) {}
+            KeyHistory keyHistory,
+            NamespaceTable namespaces) {}
 }

@@ -7,9 +7,11 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.RemovalRecord;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +52,12 @@ final class NextView {
         return member.incarnation() > joinsBefore;
     }
 
+    /** The refusal by the namespace's limit that another member would get for three seats. */
+    Optional<Result> refusalOfSeats() {
+        return tables.namespaces()
+                .refusalOf(group.key().namespace(), NamespaceLimit.HEARTBEATS, SeatLoad.partsOfMember(group.policy()));
+    }
+
     Member add(MemberSpec spec) {
         if (spec.isPodWithoutAgent()) {
             return add(spec, LeadEligibility.FOLLOWS);
@@ -75,12 +83,16 @@ final class NextView {
                 0,
                 null,
                 spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading);
-        if (policy.wantsSeatsFor(spec) && tables.groups().seatLoad().hasRoomForMember(policy)) {
+        if (policy.wantsSeatsFor(spec)
+                && tables.groups().seatLoad().hasRoomForMember(policy)
+                && (policy.seats() == GroupPolicy.Seats.THREE
+                        || refusalOfSeats().isEmpty())) {
             member = SeatAssignment.seat(group.key(), member, member.assignmentEpoch(), tables.nodes());
         }
         tables.nodes().addLoad(member.monitorSlot(), 1);
-        tables.groups().seatLoad().add(member, policy);
+        tables.groups().seatLoad().add(group, member, policy);
         group.members().add(member);
+        group.countIn(tables.namespaces());
         tables.kept().joined(group.key(), spec);
         joined.add(member.inHistory());
         applying.events().assigned(group.key(), member, policy);
@@ -92,7 +104,8 @@ final class NextView {
         Optional.ofNullable(group.shards()).ifPresent(shards -> shards.remove(member.incarnation()));
         tables.groups().addMembers(-1);
         tables.nodes().addLoad(member.monitorSlot(), -1);
-        tables.groups().seatLoad().remove(member, group.policy());
+        tables.groups().seatLoad().remove(group, member, group.policy());
+        group.countIn(tables.namespaces());
         left.add(new ViewChange.Left(member.inHistory(), reason));
         tables.removals()
                 .add(new RemovalRecord(
@@ -133,5 +146,6 @@ final class NextView {
         tables.history().add(change);
         applying.events().viewChanged(change);
         group.settleShards(applying);
+        group.countIn(tables.namespaces());
     }
 }

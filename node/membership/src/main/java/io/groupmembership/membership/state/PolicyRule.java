@@ -9,6 +9,7 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.Optional;
 
 /**
@@ -26,11 +27,18 @@ final class PolicyRule {
     }
 
     Optional<Result> refusalOf(Command.PutPolicy put) {
-        return tables.groups()
-                .find(put.group())
-                .filter(group -> put.policy().seats() != GroupPolicy.Seats.ONE
-                        && !tables.groups().seatLoad().hasRoomFor(group, put.policy()))
-                .map(_ -> TOO_MANY_HEARTBEATS);
+        String namespace = put.group().namespace();
+        GroupState group = tables.groups().get(put.group());
+        if (group == null || group.isBlank()) {
+            return tables.namespaces()
+                    .refusalOf(namespace, NamespaceLimit.GROUPS, put.policy().equals(GroupPolicy.DEFAULT) ? 0 : 1);
+        }
+        long more = put.policy().seats() == GroupPolicy.Seats.ONE ? 0 : SeatLoad.growth(group, put.policy());
+        return tables.namespaces()
+                .refusalOf(namespace, NamespaceLimit.HEARTBEATS, more)
+                .or(() -> tables.groups().seatLoad().hasRoomFor(more, put.policy())
+                        ? Optional.empty()
+                        : Optional.of(TOO_MANY_HEARTBEATS));
     }
 
     Result put(Command.PutPolicy put, Applying applying) {
@@ -60,9 +68,10 @@ final class PolicyRule {
                 changed = withOtherSeats(group.key(), changed);
                 NodeRules.move(tables, group, member, changed, applying);
             }
-            tables.groups().seatLoad().remove(member, before);
-            tables.groups().seatLoad().add(changed, policy);
+            tables.groups().seatLoad().remove(group, member, before);
+            tables.groups().seatLoad().add(group, changed, policy);
         }
+        group.countIn(tables.namespaces());
     }
 
     private Member withOtherSeats(GroupKey group, Member member) {

@@ -14,7 +14,7 @@ import java.util.UUID;
 /**
  * Creates the initial state of a new cluster from a backup.
  *
- * <p>Groups with their policies, shard counts and view numbers, values and removal records are kept. Members are not: their leases
+ * <p>Groups with their policies, shard counts and view numbers, values, limits and removal records are kept. Members are not: their leases
  * were granted by nodes of the old cluster, and their keys are derived from its secrets. Each gets a removal record
  * that says that it must join again; kept members do so by themselves, with their changes. The recovery epoch is a later one, so all further numbers are larger than any that
  * the old cluster used after the backup; watchers start over, and values have new versions.
@@ -63,6 +63,12 @@ public final class Restoration {
                 store,
                 MembershipState.Rules.USUAL);
         state.raiseLevel(backup.level());
+        // not as managed: the new cluster may have no manager that could change them
+        state.tables()
+                .namespaces()
+                .limits()
+                .set(new Command.PutLimits(
+                        false, backup.tables().namespaces().limits().settings()));
         backup.removalRecords().all().forEach(state.removalRecords()::add);
         for (GroupState group : backup.groupStates()) {
             state.restore(withoutMembers(group, floor, backup, atMillis));

@@ -6,7 +6,7 @@ import io.groupmembership.membership.Member;
 /** The heartbeats of all members with three seats: at most {@value GroupPolicy#MAX_SEAT_HEARTBEATS} a second. */
 final class SeatLoad {
     /** Whole numbers, so that all nodes get the same sum, in any order. */
-    private static final long PARTS = 1_000_000;
+    static final long PARTS = 1_000_000;
 
     private long parts;
     private boolean keepsReserve;
@@ -16,16 +16,21 @@ final class SeatLoad {
         keepsReserve = true;
     }
 
-    private static long partsOfMember(GroupPolicy policy) {
+    static long partsOfMember(GroupPolicy policy) {
         return Member.THREE_SEATS.size() * PARTS * 1_000 / Math.max(1, policy.intervalMillis());
     }
 
-    void add(Member member, GroupPolicy policy) {
-        parts += member.hasSeats() ? partsOfMember(policy) : 0;
+    void add(GroupState group, Member member, GroupPolicy policy) {
+        count(group, member.hasSeats() ? partsOfMember(policy) : 0);
     }
 
-    void remove(Member member, GroupPolicy policy) {
-        parts -= member.hasSeats() ? partsOfMember(policy) : 0;
+    void remove(GroupState group, Member member, GroupPolicy policy) {
+        count(group, member.hasSeats() ? -partsOfMember(policy) : 0);
+    }
+
+    private void count(GroupState group, long more) {
+        parts += more;
+        group.addHeartbeatParts(more);
     }
 
     long heartbeats() {
@@ -40,14 +45,18 @@ final class SeatLoad {
         return isAllowed(parts + partsOfMember(policy), policy);
     }
 
-    /** Whether the members of a group may have this policy instead of their present one. */
-    boolean hasRoomFor(GroupState group, GroupPolicy policy) {
-        long changed = parts;
+    /** How many more parts the members of a group would have with this policy instead of their present one. */
+    static long growth(GroupState group, GroupPolicy policy) {
+        long changed = -group.heartbeatParts();
         for (Member member : group.members().inOrder()) {
-            changed -= member.hasSeats() ? partsOfMember(group.policy()) : 0;
+
             changed += SeatAssignment.getsSeats(member, policy) ? partsOfMember(policy) : 0;
         }
-        return changed <= parts || isAllowed(changed, policy);
+        return changed;
+    }
+
+    boolean hasRoomFor(long more, GroupPolicy policy) {
+        return more <= 0 || isAllowed(parts + more, policy);
     }
 
     private boolean isAllowed(long sum, GroupPolicy policy) {

@@ -7,6 +7,7 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.Optional;
 
@@ -35,11 +36,29 @@ class ShardRules {
             tables.groups().enter(group.get(), applying);
             group.get().shardsOrNew().setNextCount(put.count());
             group.get().settleShards(applying);
+            group.get().countIn(tables.namespaces());
             return DONE;
         });
     }
 
     Optional<Result> resultIfUnchanged(Command.PutShards put) {
+        return refusalByNamespace(put).or(() -> resultInCluster(put));
+    }
+
+    private Optional<Result> refusalByNamespace(Command.PutShards put) {
+        String namespace = put.group().namespace();
+        GroupState group = tables.groups().get(put.group());
+        boolean fills = put.count() > 0 && (group == null || group.isBlank());
+        return tables.namespaces()
+                .refusalOf(namespace, NamespaceLimit.GROUPS, fills ? 1 : 0)
+                .or(() -> tables.namespaces()
+                        .refusalOf(
+                                namespace,
+                                NamespaceLimit.SHARDS,
+                                put.count() - (group == null ? 0 : group.shardCount())));
+    }
+
+    private Optional<Result> resultInCluster(Command.PutShards put) {
         long total = put.count();
         int before = 0;
         for (GroupState group : tables.groups().all()) {
@@ -114,6 +133,7 @@ class ShardRules {
                 }
             }
             group.settleShards(applying);
+            group.countIn(tables.namespaces());
             return DONE;
         });
     }

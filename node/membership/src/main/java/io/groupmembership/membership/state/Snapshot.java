@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KvEntry;
@@ -9,6 +10,7 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.format.EntryCodec;
+import io.groupmembership.membership.format.LimitCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
@@ -36,7 +38,8 @@ import java.util.zip.CheckedOutputStream;
  *
  * <pre>
  * "GMSNAP" (6 bytes), a zero, the version (1 byte): that of the state's {@link FormatLevel}
- * body: identity and counters, nodes, groups with members and shards, history, removals, results, key-value entries
+ * body: identity and counters, nodes, groups with members and shards, history, removals, results, key-value entries,
+ *       limits of namespaces
  * CRC-32C of all before it (8 bytes)
  * </pre>
  *
@@ -51,6 +54,7 @@ public final class Snapshot {
     static final int WITH_AMENDMENTS = 3;
     static final int WITH_SEATS = 7;
     static final int WITH_SHARDS = 8;
+    private static final int WITH_LIMITS = 9;
 
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;
@@ -182,6 +186,10 @@ public final class Snapshot {
                 .all()
                 .forEach((key, entry) ->
                         out.putString(key).putLong(entry.version()).putBytes(entry.value()));
+        if (state.level().snapshotVersion() >= WITH_LIMITS) {
+            LimitTable limits = state.tables().namespaces().limits();
+            LimitCodec.write(out.putBoolean(limits.isManaged()), limits.settings());
+        }
     }
 
     private static MembershipState readBody(WireReader in, UUID clusterId, int version, MembershipState.Rules rules) {
@@ -216,6 +224,9 @@ public final class Snapshot {
             String key = in.getString(TEXT_BYTES);
             long entryVersion = in.getLong();
             store.restore(key, new KvEntry(in.getBytes(Limits.VALUE_BYTES), entryVersion));
+        }
+        if (version >= WITH_LIMITS) {
+            state.tables().namespaces().limits().set(new Command.PutLimits(in.getBoolean(), LimitCodec.read(in)));
         }
         return state;
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
  */
 public record StateMeter(MembershipState state, int nodes) {
     private static final StateSize GROUP = new StateSize(1_024, 192);
+    private static final StateSize NAMESPACE = new StateSize(256, 0);
     private static final StateSize SHARD = new StateSize(32, 24);
 
     /** Without its description, and with its entry among those that take shards. */
@@ -50,6 +51,7 @@ public record StateMeter(MembershipState state, int nodes) {
             described += group.members().describedBytes();
         }
         return times(GROUP, state.groupCount())
+                .plus(times(NAMESPACE, state.tables().namespaces().size()))
                 .plus(times(SHARD, shards()))
                 .plus(members(state.memberCount(), described))
                 .plus(keys(state.store().size(), storeBytes()));
@@ -71,7 +73,7 @@ public record StateMeter(MembershipState state, int nodes) {
     public long shards() {
         long shards = 0;
         for (GroupState group : state.groupStates()) {
-            shards += shardsOf(group);
+            shards += group.shardCount();
         }
         return shards;
     }
@@ -101,7 +103,7 @@ public record StateMeter(MembershipState state, int nodes) {
                         .map(kept -> members(1, kept.spec().packedBytes()))
                         .orElse(StateSize.ZERO);
             case Command.KvPut put ->
-                // a full store refuses the write itself, with the error that callers know
+                // a full store or namespace refuses the write itself, with its own error
                 state.store().hasRoom(put.key(), put.value()) ? growth(put.key(), put.value().length) : StateSize.ZERO;
             case Command.IfLeader conditional -> growth(conditional.write());
             case Command.IfOwner conditional -> growth(conditional.write());
@@ -112,7 +114,7 @@ public record StateMeter(MembershipState state, int nodes) {
                                 state.tables()
                                         .groups()
                                         .find(put.group())
-                                        .map(StateMeter::shardsOf)
+                                        .map(GroupState::shardCount)
                                         .orElse(0)));
             case Command.Amend amend ->
                 state.member(amend.group(), amend.memberId())
@@ -123,7 +125,11 @@ public record StateMeter(MembershipState state, int nodes) {
     }
 
     private StateSize ifNew(GroupKey group) {
-        return state.tables().groups().get(group) == null ? GROUP : StateSize.ZERO;
+        return state.tables().groups().get(group) == null ? GROUP.plus(ifNew(group.namespace())) : StateSize.ZERO;
+    }
+
+    private StateSize ifNew(String namespace) {
+        return state.tables().namespaces().has(namespace) ? StateSize.ZERO : NAMESPACE;
     }
 
     private StateSize growth(GroupKey key, Command.Joiner joiner) {
@@ -156,6 +162,7 @@ public record StateMeter(MembershipState state, int nodes) {
         Optional<KvEntry> before = state.kv(key);
         return before.isEmpty()
                 ? keys(1, KvStore.size(key, valueBytes))
+                        .plus(KvStore.namespaceOf(key).map(this::ifNew).orElse(StateSize.ZERO))
                 : keys(0, Math.max(0, valueBytes - before.get().value().length));
     }
 
@@ -168,11 +175,6 @@ public record StateMeter(MembershipState state, int nodes) {
     /** Only seven of the largest values fit into a region of the heap, which has the size of eight. */
     private static StateSize keys(long count, long bytes) {
         return new StateSize(count * KEY_BYTES + bytes * 8 / 7, bytes);
-    }
-
-    private static int shardsOf(GroupState group) {
-        ShardState shards = group.shards();
-        return shards == null ? 0 : Math.max(shards.count(), shards.nextCount());
     }
 
     private static StateSize times(StateSize one, long count) {

@@ -101,6 +101,11 @@ class AccuracyTest {
                         && revoke.memberId().equals(member.memberId())
                         && revoke.incarnation().orElse(member.incarnation()) == member.incarnation()
                         && !hasLease(member);
+            case Command.DeleteNamespace delete ->
+                left.reason() == LeaveReason.EVICTED
+                        && delete.evicts()
+                        && delete.namespace().equals(group.namespace())
+                        && !hasLease(member);
             case Command.Remove remove ->
                 remove.targets().stream()
                         .anyMatch(target -> target.group().equals(group)

@@ -123,8 +123,11 @@ class AppliedOnceTest {
     }
 
     private static boolean isToWait(Result result) {
-        return result instanceof Result.Joins joins
-                && joins.results().size() == 1
-                && joins.results().getFirst() instanceof Result.Revoked;
+        return switch (result) {
+            case Result.Joins(var joins)
+            when joins.size() == 1 -> joins.getFirst() instanceof Result.Revoked || isToWait(joins.getFirst());
+            case Result.Refused refused -> refused.reason().limit().isPresent();
+            default -> false;
+        };
     }
 }

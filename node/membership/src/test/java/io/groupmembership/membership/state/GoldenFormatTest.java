@@ -9,12 +9,14 @@ import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
@@ -193,6 +195,30 @@ class GoldenFormatTest {
                 .endsWith("1a" + "01" + "016e" + "0167" + "0161" + "0000000000000005" + "02" + "03" + "0178");
         assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
         assertThat(FormatLevel.of(move).snapshotVersion()).isEqualTo(9);
+    }
+
+    @Test
+    void limitsAndDeletionsOfNamespacesHaveTheirBytes() {
+        Command put = new Command.PutLimits(true, List.of(new LimitSetting("n", NamespaceLimit.SHARDS, 5)));
+        Entry entry = new Entry(
+                "l",
+                0,
+                new Batch(
+                        0,
+                        0,
+                        0,
+                        List.of(
+                                new Request(Optional.empty(), put),
+                                new Request(Optional.empty(), new Command.DeleteNamespace("n", true)))));
+        String limits = "01" + "01" + "016e" + "03" + "0000000000000005";
+        TestCluster cluster = new TestCluster();
+        cluster.apply(put);
+
+        assertThat(hex(TestCluster.bytes(entry))).endsWith("1b" + limits + "00" + "1c" + "016e" + "01");
+        assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
+        assertThat(hex(cluster.snapshot())).matches("474d534e41500009.*" + limits + ".{16}");
+        assertThat(hex(ResultCodec.encode(List.of(new Result.Refused(Result.Refusal.NAMESPACE_NOT_EMPTY, 1)))))
+                .isEqualTo("01071f0000000000000001");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
@@ -19,6 +20,7 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +67,8 @@ record Schedule(List<Entry> entries) {
                                 entry.batch().sequence(),
                                 entry.batch().lowestPending(),
                                 entry.batch().requests().stream()
-                                        .filter(request -> !(request.command() instanceof Command.DeleteGroup))
+                                        .filter(request -> !(request.command() instanceof Command.DeleteGroup
+                                                || request.command() instanceof Command.DeleteNamespace))
                                         .toList())))
                 .toList());
     }
@@ -159,6 +162,9 @@ record Schedule(List<Entry> entries) {
             if (random.nextInt(25) == 0) {
                 return ofKeeping(random);
             }
+            if (random.nextInt(40) == 0) {
+                return ofNamespaces(random);
+            }
             if (random.nextInt(15) == 0) {
                 return ifLeader(random);
             }
@@ -235,6 +241,15 @@ record Schedule(List<Entry> entries) {
                     random.nextInt(3) == 0
                             ? new Command.KvDelete(key(random), condition(random))
                             : new Command.KvPut(key(random), new byte[1], condition(random)));
+        }
+
+        private static Command ofNamespaces(RandomGenerator random) {
+            String namespace = random.nextInt(4) == 0 ? "ns" : group(random).namespace();
+            NamespaceLimit limit = NamespaceLimit.values()[random.nextInt(3)];
+            long max = random.nextInt(-1, limit == NamespaceLimit.KEY_BYTES ? 200 : 5);
+            return random.nextBoolean()
+                    ? new Command.DeleteNamespace(namespace, random.nextBoolean())
+                    : new Command.PutLimits(random.nextBoolean(), List.of(new LimitSetting(namespace, limit, max)));
         }
 
         private Command ofKeeping(RandomGenerator random) {

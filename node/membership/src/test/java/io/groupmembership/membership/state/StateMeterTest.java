@@ -13,10 +13,10 @@ import net.jqwik.api.Provide;
 
 class StateMeterTest {
     /**
-     * What a request may add unannounced: a blank group, of which there is a bounded number, or the changes that a kept
+     * What a request may add unannounced: a blank group and its namespace, of which there is a bounded number, or the changes that a kept
      * member takes along when it is removed.
      */
-    private static final StateSize SLACK = new StateSize(1_024, 192);
+    private static final StateSize SLACK = new StateSize(1_024 + 256, 192);
 
     @Provide
     Arbitrary<Schedule> schedules() {

@@ -119,9 +119,9 @@ public final class KubernetesAuthority implements Authority {
                         .thenApply(Questions::decision));
     }
 
-    /** The right to backups counts in the nodes' namespace. Otherwise it could only be granted for all clusters. */
+    /** These rights count in the nodes' namespace. Otherwise they could only be granted for all clusters. */
     private Attributes scoped(Attributes wanted) {
-        return wanted.resource().equals("backups")
+        return Set.of("backups", "limits", "namespaces").contains(wanted.resource())
                 ? new Attributes(wanted.verb(), wanted.resource(), ownNamespace, wanted.name())
                 : wanted;
     }

@@ -141,8 +141,7 @@ final class Questions {
                 return new AccessDecision.Allow("the namespace is in gm.allowed-namespaces");
             }
         }
-        return new AccessDecision.Deny(
-                "pods of namespace " + namespace + " may not join groups of this cluster (allowedNamespaces)");
+        return new AccessDecision.Deny("this cluster does not allow namespace " + namespace + " (allowedNamespaces)");
     }
 
     private static String problem(ApiServer.Answer answer, String what) {

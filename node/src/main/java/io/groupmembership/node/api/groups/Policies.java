@@ -7,8 +7,10 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.membership.state.NamespaceMeter;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
@@ -55,8 +57,9 @@ class Policies {
             return put(key, group, policy, null);
         }
         Request request = new Request(Optional.empty(), new Command.PutPolicy(group, policy));
-        if (replica.read(state -> state.resultIfUnchanged(request)).isPresent()) {
-            return putWithOneSeat(key, group, policy, ABOVE_LIMIT);
+        Optional<Result> refusal = replica.read(state -> state.resultIfUnchanged(request));
+        if (refusal.isPresent()) {
+            return putWithOneSeat(key, group, policy, aboveLimit(refusal));
         }
         return put(key, group, policy, null)
                 .exceptionallyCompose(Writes.ifLevelIsTooLow(() -> putWithOneSeat(
@@ -92,8 +95,16 @@ class Policies {
         return answer(
                 policy,
                 aboveLimit > 0
-                        ? have(aboveLimit) + " one seat, " + RISK + ": " + ABOVE_LIMIT
+                        ? have(aboveLimit) + " one seat, " + RISK + ": "
+                                + aboveLimit(new NamespaceMeter(state).refusalOfSeats(group))
                         : slowMembers(state, group, policy));
+    }
+
+    private static String aboveLimit(Optional<Result> refusal) {
+        return refusal.orElse(null) instanceof Result.Refused refused
+                        && refused.reason().limit().isPresent()
+                ? "three seats would exceed " + Refusals.limit(refused)
+                : ABOVE_LIMIT;
     }
 
     private static @Nullable String slowMembers(MembershipState state, GroupKey group, GroupPolicy policy) {

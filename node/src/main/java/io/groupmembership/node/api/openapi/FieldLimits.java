@@ -4,6 +4,7 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.node.api.members.EvidenceValidation;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.NamespaceLimit;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class FieldLimits {
                         "EvidenceRequest",
                         "Ended",
                         "Policy",
+                        "NamespaceLimits",
                         "ShardSettings",
                         "ShardReport",
                         "Released")
@@ -61,6 +63,7 @@ public final class FieldLimits {
         range(in(policy, "maxMembers"), 1, Limits.MAX_MEMBERS);
         in(policy, "seats").setEnumeration(List.of(1, 3));
         in(policy, "warning").setReadOnly(true);
+        namespaceLimits(in(schemas, "NamespaceLimits").getProperties());
         range(in(in(schemas, "ShardSettings").getProperties(), "count"), 0, Limits.SHARDS);
         range(in(in(schemas, "ShardReport").getProperties(), "capacity"), 0, Limits.SHARDS);
         range(in(in(schemas, "Released").getProperties(), "shard"), 0, Limits.SHARDS - 1);
@@ -84,6 +87,29 @@ public final class FieldLimits {
                 .addProperty("heartbeat", OASFactory.createSchema().constValue("udp"))
                 .required(List.of("heartbeat")));
         join.setThenSchema(OASFactory.createSchema().required(List.of("instance")));
+    }
+
+    private static void namespaceLimits(Map<String, Schema> fields) {
+        Schema limits = OASFactory.createSchema()
+                .addType(SchemaType.OBJECT)
+                .additionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false));
+        for (NamespaceLimit limit : NamespaceLimit.values()) {
+            limits.addProperty(
+                    limit.word(),
+                    OASFactory.createSchema()
+                            .type(List.of(SchemaType.INTEGER, SchemaType.NULL))
+                            .format("int64")
+                            .minimum(BigDecimal.ZERO)
+                            .description(limit.unit()));
+        }
+        in(fields, "managed").setReadOnly(true);
+        in(fields, "defaults")
+                .properties(limits.getProperties())
+                .additionalPropertiesSchema(limits.getAdditionalPropertiesSchema());
+        in(fields, "namespaces")
+                .maxProperties(NamespaceLimit.MAX_NAMESPACES)
+                .propertyNames(OASFactory.createSchema().pattern(NAMESPACE))
+                .additionalPropertiesSchema(limits);
     }
 
     private static void metadata(Schema metadata) {

@@ -61,7 +61,7 @@ public final class OpenApiCompletion implements OASFilter {
                     "Unavailable",
                     "No majority of the nodes answered in time, or the caller's rights can't be checked now; the detail"
                             + " says whether the outcome is unknown"),
-            Map.entry("Full", "The cluster has no room for more groups or values"));
+            Map.entry("Full", "The cluster has no room for this, or a limit of the namespace does not allow it"));
 
     @Override
     public void filterOpenAPI(OpenAPI api) {

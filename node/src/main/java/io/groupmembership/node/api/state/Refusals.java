@@ -4,6 +4,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refused;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.protocol.NamespaceLimit;
 
 /** Maps refusals by the replicated state to problems. */
 public final class Refusals {
@@ -67,10 +68,33 @@ public final class Refusals {
             case NO_LEASE ->
                 Problems.conflict(
                         "no-lease", "only a member with the heartbeat mode udp has a lease, and can own shards");
+            case NAMESPACE_KEY_BYTES, NAMESPACE_GROUPS, NAMESPACE_MEMBERS, NAMESPACE_SHARDS, NAMESPACE_HEARTBEATS ->
+                Problems.full(
+                        "namespace-limit",
+                        "this would exceed " + limit(refused)
+                                + ": use less, or ask the cluster's administrator for more");
+            case LIMITS_MANAGED ->
+                Problems.conflict(
+                        "limits-managed",
+                        "the limits are managed as a whole: on Kubernetes, change spec.namespaceLimits of the cluster");
+            case TOO_MANY_LIMITS ->
+                Problems.full("too-many-limits", "at most " + number + " namespaces may have limits of their own");
+            case UNKNOWN_NAMESPACE -> Problems.notFound("unknown-namespace", "the namespace has no groups and no keys");
+            case NAMESPACE_NOT_EMPTY ->
+                Problems.conflict(
+                        "namespace-not-empty",
+                        "the namespace has " + members(number)
+                                + ", so nothing was deleted: stop or evict all members (--evict)");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");
         };
+    }
+
+    /** Names the limit of a namespace that caused the refusal. */
+    public static String limit(Refused refused) {
+        NamespaceLimit limit = refused.reason().limit().orElseThrow();
+        return "the namespace's limit on " + limit.unit() + " (" + limit.word() + ": " + refused.number() + ")";
     }
 
     private static String members(long count) {

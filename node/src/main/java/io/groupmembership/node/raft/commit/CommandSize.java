@@ -28,7 +28,8 @@ final class CommandSize {
             case Command.ReportShards report -> 416 + 12 * report.released().size();
             case Command.Leave leave -> 64 + leave.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
-            case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _ -> 128;
+            case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _, Command.DeleteNamespace _ -> 128;
+            case Command.PutLimits put -> 64 + 80 * put.settings().size();
             case Command.Rejoin rejoin -> 128 + rejoin.probed().packedBytes();
             case Command.NodeUp up -> 256;
             case Command.Revoke revoke -> 64 + revoke.memberId().length();

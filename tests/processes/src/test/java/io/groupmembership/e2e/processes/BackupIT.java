@@ -58,6 +58,7 @@ class BackupIT {
         }
         Map<String, Object> change = Map.of("drained", true, "metadata", Map.of("v", "2"));
         assertThat(node.post(sites.member("changed"), change).status()).isEqualTo(200);
+        done("limits", "default", "--key-bytes", "1Mi", "--server", cluster.urls());
         // acknowledged by one node, and asked for at another at once
         assertThat(cluster.api(cluster.leader()).putText(KEY, "through it all").status())
                 .isLessThan(300);
@@ -145,6 +146,7 @@ class BackupIT {
         cluster.killAll();
         cluster.startAll();
 
+        assertThat(done("namespaces", "--server", cluster.urls())).containsPattern("default +\\d+/1Mi ");
         assertThat(group.view().get("members")).hasSize(1);
         assertThat(cluster.apis().getLast().get(KEY).text()).isEqualTo("through it all");
         for (String nodeId : cluster.nodeIds()) {

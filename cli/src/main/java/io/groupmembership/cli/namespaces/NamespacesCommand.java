@@ -1,0 +1,86 @@
+package io.groupmembership.cli.namespaces;
+
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Table;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.NamespaceLimit;
+import io.groupmembership.protocol.api.Namespaces;
+import io.groupmembership.protocol.api.Namespaces.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Lists the namespaces that have data. */
+@Command(
+        name = "namespaces",
+        description = "Show how much each namespace uses.",
+        footer = {"", "After a slash follows the namespace's limit, if it has one: see gm limits."})
+public final class NamespacesCommand implements Callable<Integer> {
+    private final Invocation invocation;
+
+    @Mixin
+    private final ServerOptions servers = new ServerOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    private NamespacesCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    /** The command with its subcommand. */
+    public static CommandLine commandLine(Invocation invocation) {
+        return new CommandLine(new NamespacesCommand(invocation))
+                .addSubcommand(new NamespacesDeleteCommand(invocation));
+    }
+
+    @Override
+    public Integer call() {
+        List<Namespace> namespaces = all(servers.client(invocation));
+        if (output.isJson()) {
+            invocation.out().println(Json.pretty(new Namespaces(namespaces, null)));
+        } else {
+            Table table = Amounts.table();
+            namespaces.forEach(one -> Amounts.addRow(table, one.namespace(), limit -> cell(one, limit)));
+            table.print(invocation.out());
+        }
+        return ExitCode.OK;
+    }
+
+    /** Reads all pages. */
+    public static List<Namespace> all(ApiClient client) {
+        List<Namespace> all = new ArrayList<>();
+        for (String after = ""; after != null; ) {
+            Answer answer = client.send(Request.get(ApiPath.NAMESPACES).query("after", after));
+            Namespaces page = Json.read(accepted(answer).body(), Namespaces.class);
+            all.addAll(page.namespaces());
+            after = page.next();
+        }
+        return all;
+    }
+
+    /** The answer, unless it is a refusal. */
+    static Answer accepted(Answer answer) {
+        if (Refusal.hasCode(answer, "not-found")) {
+            throw Refusal.olderNode(answer.server(), "managing namespaces", "");
+        }
+        return Refusal.orAnswer(answer);
+    }
+
+    private static String cell(Namespace namespace, NamespaceLimit limit) {
+        Long max = namespace.limits().get(limit.word());
+        return Amounts.text(limit, namespace.used().getOrDefault(limit.word(), 0L))
+                + (max == null ? "" : "/" + Amounts.text(limit, max));
+    }
+}

@@ -1,0 +1,96 @@
+package io.groupmembership.node.api.namespaces;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.Writes;
+import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.protocol.api.NamespaceLimits;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+
+/** The limits of namespaces. They are outside any namespace, so that no right within one can raise them. */
+@Path("/v1/limits")
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "namespaces")
+public class LimitsResource {
+    private final Reads reads;
+    private final Writes writes;
+
+    LimitsResource(Reads reads, Writes writes) {
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    @GET
+    @Operation(
+            operationId = "getLimits",
+            summary = "The limits of namespaces",
+            description = "Each limit of a namespace is its own, or else the default, or else there is none.")
+    @APIResponse(
+            responseCode = "200",
+            description = "All limits",
+            content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
+    public CompletionStage<NamespaceLimits> limits(@Context RoutingContext http) {
+        return reads.read(http, state -> new NamespaceMeter(state).limits());
+    }
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "changeLimits",
+            summary = "Change some limits of namespaces",
+            description = "Changes the limits that the request names; null removes one. Refused while the limits are"
+                    + " managed. Needs format level 8.")
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "All limits",
+            content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    @APIResponse(responseCode = "507", ref = "Full")
+    public CompletionStage<NamespaceLimits> change(@Context RoutingContext http) {
+        return put(http, false);
+    }
+
+    @PUT
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "putLimits",
+            summary = "Replace all limits of namespaces",
+            description = "For a program that manages the limits, such as the operator. They can't be changed one by"
+                    + " one until it puts an empty object. Needs format level 8.")
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "All limits",
+            content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    public CompletionStage<NamespaceLimits> replace(@Context RoutingContext http) {
+        return put(http, true);
+    }
+
+    private CompletionStage<NamespaceLimits> put(RoutingContext http, boolean whole) {
+        Command.PutLimits put =
+                new Command.PutLimits(whole, LimitValidation.settings(CollectedBody.json(http, NamespaceLimits.class)));
+        return writes.propose(http, List.of("limits"), digest -> digest.add(put.toString()), put)
+                .thenAccept(Refusals::accepted)
+                .thenCompose(_ -> reads.readLatest(state -> new NamespaceMeter(state).limits()));
+    }
+}

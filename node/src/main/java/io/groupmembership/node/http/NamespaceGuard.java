@@ -1,0 +1,60 @@
+package io.groupmembership.node.http;
+
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.node.access.AccessControl.AccessDecision;
+import io.groupmembership.node.access.Attributes;
+import io.groupmembership.node.access.Authority;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.Names;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Keeps namespaces that the cluster does not allow from getting any data, whoever asks.
+ *
+ * <p>Only a namespace's first write needs the authority. So one that has data keeps working, even if it is no longer
+ * allowed, or if the API server is away.
+ *
+ * @param readers runs reads that wait for the state
+ */
+record NamespaceGuard(Replica replica, Authority authority, Executor readers) {
+    private static final AccessDecision NOT_NEW = new AccessDecision.Allow("the request adds no namespace");
+
+    CompletableFuture<AccessDecision> decide(Attributes wanted) {
+        String namespace = wanted.namespace();
+        // the resource refuses an invalid name, which must not reach the authority
+        if (!mayAddData(wanted) || Names.namespaceProblem(namespace).isPresent()) {
+            return CompletableFuture.completedFuture(NOT_NEW);
+        }
+        return hasData(namespace).thenCompose(has -> has ? CompletableFuture.completedFuture(NOT_NEW) : ask(namespace));
+    }
+
+    private CompletableFuture<AccessDecision> ask(String namespace) {
+        return authority
+                .decideOn(namespace)
+                .thenCompose(decision -> decision instanceof AccessDecision.Allow
+                        ? CompletableFuture.completedFuture(decision)
+                        // this node may not have applied the namespace's first write yet
+                        : replica.barrier()
+                                .thenCompose(_ -> hasData(namespace))
+                                .thenApply(has -> has ? NOT_NEW : decision));
+    }
+
+    /** The exceptions act only on what exists, and their callers must learn that it does not. */
+    private static boolean mayAddData(Attributes wanted) {
+        boolean changesMember =
+                wanted.verb().equals("update") && wanted.resource().equals("members");
+        // PodsWithoutAgent checks the one request of this kind that adds a member
+        boolean reports = wanted.resource().equals("evidence");
+        return wanted.changes() && !wanted.verb().equals("delete") && !changesMember && !reports;
+    }
+
+    private CompletableFuture<Boolean> hasData(String namespace) {
+        Function<MembershipState, Boolean> reader = state -> new NamespaceMeter(state).hasData(namespace);
+        return replica.readAtOnce(reader)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> replica.read(reader), readers));
+    }
+}

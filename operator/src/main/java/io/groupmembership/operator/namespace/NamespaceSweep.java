@@ -1,0 +1,174 @@
+package io.groupmembership.operator.namespace;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.groupmembership.crds.Conditions.Finding;
+import io.groupmembership.crds.Conditions.Status;
+import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.injection.NamespaceRule;
+import io.groupmembership.operator.injection.PodNamespace;
+import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.api.NamespaceLimits;
+import io.groupmembership.protocol.api.Namespaces;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Every few seconds, sends one cluster's limits to its nodes, and looks for {@link StrayData}. It never deletes data.
+ * It has its own thread, so that nodes that don't answer delay no other cluster.
+ */
+public final class NamespaceSweep implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NamespaceSweep.class);
+    private static final long PERIOD_SECONDS = 5;
+
+    private final NamespaceApi nodes;
+    private final KubernetesClient kubernetes;
+    private final Function<String, Optional<PodNamespace>> cached;
+    private final EventWriter events;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("gm-namespaces").factory());
+
+    private volatile GroupMembershipCluster cluster;
+    private volatile Optional<Outcome> last = Optional.empty();
+    private Set<String> deleted = Set.of();
+
+    /** @param wanted the limits that {@code limits} is about */
+    private record Outcome(NamespaceLimits wanted, Finding limits, Finding strayData) {}
+
+    /** @param cached a namespace, if an informer has it */
+    public NamespaceSweep(
+            GroupMembershipCluster cluster,
+            Supplier<List<URI>> nodes,
+            HttpClient http,
+            KubernetesClient kubernetes,
+            Function<String, Optional<PodNamespace>> cached,
+            EventWriter events) {
+        this.cluster = cluster;
+        this.nodes = new NamespaceApi(new AnyNode(http, nodes, NamespaceApi.MAX_BYTES));
+        this.kubernetes = kubernetes;
+        this.cached = cached;
+        this.events = events;
+    }
+
+    public void start() {
+        var _ = thread.scheduleWithFixedDelay(this::sweep, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public void update(GroupMembershipCluster later) {
+        cluster = later;
+    }
+
+    /** The conditions of the last sweep. What it found out about other limits does not count. */
+    public List<Finding> findings() {
+        NamespaceLimits wanted = WantedLimits.of(cluster.getSpec().namespaceLimits());
+        Finding pending = limits(Status.UNKNOWN, "Pending", "the limits have not been sent to the nodes yet");
+        return last.map(outcome -> List.of(outcome.wanted.equals(wanted) ? outcome.limits : pending, outcome.strayData))
+                .orElseGet(() -> wanted.equals(WantedLimits.NONE) ? List.of() : List.of(pending));
+    }
+
+    private void sweep() {
+        GroupMembershipCluster now = cluster;
+        try {
+            NamespaceLimits wanted = WantedLimits.of(now.getSpec().namespaceLimits());
+            last = Optional.of(new Outcome(wanted, apply(wanted), look(now)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.warn("{}: a sweep of namespaces failed: {}", now.getMetadata().getName(), e.toString());
+        }
+    }
+
+    private Finding apply(NamespaceLimits wanted) throws InterruptedException {
+        boolean none = wanted.equals(WantedLimits.NONE);
+        try {
+            if (WantedLimits.mustReplace(wanted, nodes.limits())) {
+                nodes.replace(wanted);
+            }
+            return none
+                    ? limits(Status.TRUE, "NotSet", "spec.namespaceLimits sets no limit; gm limits can set some")
+                    : limits(Status.TRUE, "Applied", "the nodes have the limits of spec.namespaceLimits");
+        } catch (IOException e) {
+            return limits(
+                    none ? Status.UNKNOWN : Status.FALSE,
+                    "NotApplied",
+                    "spec.namespaceLimits can't be sent to the nodes: " + e.getMessage());
+        }
+    }
+
+    private static Finding limits(Status status, String reason, String message) {
+        return new Finding(GroupMembershipClusterStatus.LIMITS_APPLIED, status, reason, message);
+    }
+
+    private Finding look(GroupMembershipCluster now) throws InterruptedException {
+        try {
+            Finding finding = strayData(now).finding();
+            if (finding.status() == Status.TRUE) {
+                events.write(now, EventWriter.Type.WARNING, "Report", finding.reason(), finding.message());
+            }
+            return finding;
+        } catch (IOException | KubernetesClientException e) {
+            return new Finding(
+                    GroupMembershipClusterStatus.STRAY_DATA,
+                    Status.UNKNOWN,
+                    "NotChecked",
+                    "the namespaces can't be checked: " + e.getMessage());
+        }
+    }
+
+    private StrayData strayData(GroupMembershipCluster now) throws IOException, InterruptedException {
+        StrayData stray = new StrayData(new TreeSet<>(), new TreeSet<>());
+        for (Namespaces.Namespace data : nodes.namespaces()) {
+            String name = data.namespace();
+            // blank groups take no room, and the nodes drop them by themselves
+            boolean takesRoom = data.used().values().stream().anyMatch(used -> used > 0);
+            Optional<PodNamespace> namespace =
+                    cached.apply(name).or(() -> takesRoom && !deleted.contains(name) ? fetch(name) : Optional.empty());
+            if (namespace.isEmpty()) {
+                if (takesRoom) {
+                    stray.deleted().add(name);
+                }
+                continue;
+            }
+            if (!NamespaceRule.allows(now, namespace.get())) {
+                stray.notAllowed().add(name);
+            }
+            if (takesRoom && deleted.contains(name)) {
+                String message = "namespace " + name + " exists again, and has the data of the deleted one. If that"
+                        + " was another team's: gm namespaces delete " + name;
+                events.write(now, EventWriter.Type.WARNING, "Report", "NamespaceReused", message);
+            }
+        }
+        deleted = stray.deleted();
+        return stray;
+    }
+
+    /** The informer may be behind, and people delete data because of this answer. */
+    private Optional<PodNamespace> fetch(String name) {
+        return Optional.ofNullable(kubernetes.namespaces().withName(name).get())
+                .map(Namespace::getMetadata)
+                .map(found ->
+                        new PodNamespace(name, Objects.requireNonNullElse(found.getLabels(), Map.of()), Map.of()));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}
