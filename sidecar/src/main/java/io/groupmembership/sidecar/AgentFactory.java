@@ -81,6 +81,7 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
             }
             case JoinLoop.Outcome.Refused refused -> refused(refused.message());
             case JoinLoop.Outcome.InstanceEnded _,
+                    JoinLoop.Outcome.Postponed _,
                     JoinLoop.Outcome.Succeeded _,
                     JoinLoop.Outcome.Taken _,
                     JoinLoop.Outcome.Stopped _ -> refused("another instance is the member " + options.memberName());

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -30,7 +31,8 @@ public final class FakeNode implements AutoCloseable {
             String path,
             String body,
             @Nullable String idempotencyKey,
-            @Nullable String lastEventId) {}
+            @Nullable String lastEventId,
+            @Nullable String proof) {}
 
     /** What goes out. */
     public record Answer(int status, Map<String, String> headers, String body) {
@@ -52,7 +54,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile boolean streamed;
     private volatile boolean quiet;
     public final List<Seen> seen = new CopyOnWriteArrayList<>();
-    private volatile String viewBody = "{}";
+    private volatile Answer view = Answer.of(200, "{}");
     private volatile boolean closed;
 
     public FakeNode() throws IOException {
@@ -97,7 +99,11 @@ public final class FakeNode implements AutoCloseable {
     }
 
     public FakeNode view(String body) {
-        viewBody = body;
+        return view(Answer.of(200, body));
+    }
+
+    public FakeNode view(Answer answer) {
+        view = answer;
         return this;
     }
 
@@ -182,7 +188,8 @@ public final class FakeNode implements AutoCloseable {
                 exchange.getRequestURI().toString(),
                 body,
                 headers.getFirst("Idempotency-Key"),
-                headers.getFirst("Last-Event-ID"));
+                headers.getFirst("Last-Event-ID"),
+                headers.getFirst(RequestProof.HEADER));
         boolean opensStream = request.path().contains("watch=true") && watches.isEmpty();
         if (opensStream && streamed) {
             events = new LinkedBlockingQueue<>();
@@ -195,16 +202,14 @@ public final class FakeNode implements AutoCloseable {
                 case "POST" ->
                     answer(
                             exchange,
-                            isAmendment(request)
-                                    ? Objects.requireNonNullElse(amends.poll(), Answer.of(200, viewBody))
-                                    : nextJoin());
+                            isAmendment(request) ? Objects.requireNonNullElse(amends.poll(), view) : nextJoin());
                 case "DELETE" -> {
                     Answer answer = leaves.poll();
                     answer(exchange, answer == null ? Answer.of(200, "{}") : answer);
                 }
                 default -> {
                     if (!request.path().contains("watch=true")) {
-                        answer(exchange, Answer.of(200, viewBody));
+                        answer(exchange, view);
                         return;
                     }
                     Answer refusal = watches.poll();

@@ -22,6 +22,14 @@ public interface Authority {
     /** Whether the cluster allows a namespace: its pods may join, and it may get its first data. */
     CompletableFuture<AccessDecision> decideOn(String namespace);
 
+    /** Whether a pod with this uid has the label of this group. */
+    CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group);
+
+    /** Whether the authority is away. One that is only busy, or that refuses this node, is not. */
+    default boolean isUnreachable() {
+        return false;
+    }
+
     /** Reloads the authority's files; blocks. Unreadable files change nothing. */
     void refresh();
 }

@@ -23,7 +23,9 @@ public record Caller(Proof proof, String user, String uid, Set<String> groups, O
     public enum Proof {
         NONE,
         CERTIFICATE,
-        TOKEN
+        TOKEN,
+        /** Counts only during an outage of the authority. */
+        HEARTBEAT_KEY
     }
 
     public Caller {

@@ -142,6 +142,11 @@ public final class PolicyFile implements Authority {
     }
 
     @Override
+    public CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group) {
+        return decideOn(pod.namespace());
+    }
+
+    @Override
     public CompletableFuture<Optional<Set<InetAddress>>> addressesOf(Pod pod) {
         return CompletableFuture.completedFuture(Optional.empty());
     }

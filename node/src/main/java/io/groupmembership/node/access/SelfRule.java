@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * What a pod may do without a rule: join a group of its own namespace under its own name, leave it, and read it while
- * it is a member. The uid identifies a pod: it does not own a member that another pod of the same name created.
+ * it is a member or has its label. The uid identifies a pod: it does not own a member that another pod of the same name
+ * created.
  */
 public final class SelfRule {
     /** The metadata key with the uid of the member's pod. */
@@ -17,7 +18,7 @@ public final class SelfRule {
 
     /** What the state must confirm first. */
     public enum Question {
-        /** Whether the group has this pod as a member. */
+        /** Whether the group has this pod as a member. If not, the group's label on the pod counts too. */
         IS_MEMBER,
         /** Whether the member with the pod's name, if there is one, is this pod. */
         IS_NOT_ANOTHER

@@ -15,6 +15,11 @@ import java.util.Optional;
 public record AccessGrant(Caller caller, Operations.Match match, Attributes wanted, boolean asItself) {
     private static final String KEY = "gm.access";
 
+    /** Whether only a heartbeat key has admitted the request; {@link OutageAccess} checks the body once it is read. */
+    boolean isByKey() {
+        return caller.proof() == Caller.Proof.HEARTBEAT_KEY;
+    }
+
     void keep(RoutingContext http) {
         http.put(KEY, this);
     }

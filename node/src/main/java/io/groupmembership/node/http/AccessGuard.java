@@ -5,6 +5,7 @@ import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Authentication;
+import io.groupmembership.node.access.Authority;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.Operation;
 import io.groupmembership.node.access.Operations;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /**
  * Authorizes every request, to resources and routes alike. It never blocks an event loop: only the request waits for
@@ -39,8 +41,10 @@ public class AccessGuard {
     private final AccessControl control;
     private final AccessAudit audit;
     private final Replica replica;
+    private final OutageAccess outage;
 
-    AccessGuard(AccessControl control, AccessAudit audit, Replica replica) {
+    AccessGuard(AccessControl control, AccessAudit audit, Replica replica, OutageAccess outage) {
+        this.outage = outage;
         this.control = control;
         this.audit = audit;
         this.replica = replica;
@@ -88,7 +92,7 @@ public class AccessGuard {
         });
     }
 
-    /** Whether the caller of an admitted request would still be admitted. True if the authority can't answer. */
+    /** Whether the caller of an admitted request would still be admitted. If the authority can't answer, that is true, unless the caller is known only as a member, and has left. */
     public Future<Boolean> stillAllowed(RoutingContext http) {
         AccessGrant grant = AccessGrant.of(http).orElseThrow();
         CompletableFuture<Boolean> allowed = Credentials.authenticate(
@@ -96,14 +100,28 @@ public class AccessGuard {
                 .thenCompose(who -> switch (who) {
                     case Authentication.Known(Caller caller) ->
                         decideAll(http, caller, grant.match(), grant.wanted())
-                                .thenApply(decided -> !(decided.decision instanceof AccessDecision.Deny deny)
-                                        || told(http, caller, decided.right, deny));
+                                .thenCompose(decided -> switch (decided.decision) {
+                                    case AccessDecision.Allow _ -> CompletableFuture.completedFuture(true);
+                                    case AccessDecision.Deny deny ->
+                                        CompletableFuture.completedFuture(told(http, caller, decided.right, deny));
+                                    case AccessDecision.Unknown _ -> continues(http, grant);
+                                });
                     case Authentication.Refused(String reason) ->
                         CompletableFuture.completedFuture(
                                 told(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));
-                    case Authentication.Unknown _ -> CompletableFuture.completedFuture(true);
+                    case Authentication.Unknown _ -> continues(http, grant);
                 });
         return Future.fromCompletionStage(allowed, http.vertx().getOrCreateContext());
+    }
+
+    private CompletableFuture<Boolean> continues(RoutingContext http, AccessGrant grant) {
+        return grant.isByKey()
+                ? byKey(http, grant.match(), grant.wanted()).thenApply(Optional::isPresent)
+                : CompletableFuture.completedFuture(true);
+    }
+
+    private CompletableFuture<Optional<Caller>> byKey(RoutingContext http, Operations.Match match, Attributes wanted) {
+        return CompletableFuture.supplyAsync(() -> outage.member(http, match, wanted), readers);
     }
 
     private boolean told(RoutingContext http, Caller caller, Attributes wanted, AccessDecision.Deny deny) {
@@ -123,7 +141,7 @@ public class AccessGuard {
         switch (verdict) {
             case Verdict.Go(AccessGrant grant, String reason) -> {
                 grant.keep(http);
-                if (!grant.asItself()) {
+                if (!grant.asItself() && !grant.isByKey()) {
                     audit.allowed(http, grant.caller(), grant.wanted(), reason);
                 }
                 http.next();
@@ -140,10 +158,7 @@ public class AccessGuard {
             when caller.isAnonymous() ->
                 done(unauthenticated(http, wanted, "this request needs a client certificate or a token"));
             case Authentication.Known(Caller caller)
-            when !control.perCaller().take(caller.id()) -> {
-                audit.denied(http, caller, wanted, "limited", "too many requests from this caller");
-                yield done(new Verdict.Stop(Problems.tooFast("too many requests from this caller")));
-            }
+            when !control.perCaller().take(caller.id()) -> done(limited(http, caller, wanted));
             case Authentication.Known(Caller _)
             when match.isEmpty() ->
                 done(new Verdict.Stop(Operations.OF_CLIENTS
@@ -152,7 +167,8 @@ public class AccessGuard {
                         .orElseGet(() -> Problems.ofStatus(404))));
             case Authentication.Known(Caller caller) -> known(http, caller, match.get(), wanted);
             case Authentication.Refused(String reason) -> done(unauthenticated(http, wanted, reason));
-            case Authentication.Unknown(String reason) -> done(unknown(http, Caller.ANONYMOUS, wanted, reason));
+            case Authentication.Unknown(String reason) ->
+                undecided(http, match, wanted, () -> unknown(http, Caller.ANONYMOUS, wanted, reason));
         };
     }
 
@@ -178,6 +194,24 @@ public class AccessGuard {
         return new Verdict.Stop(Problems.unauthenticated(reason));
     }
 
+    private Verdict limited(RoutingContext http, Caller caller, Attributes wanted) {
+        audit.denied(http, caller, wanted, "limited", "too many requests from this caller");
+        return new Verdict.Stop(Problems.tooFast("too many requests from this caller"));
+    }
+
+    /** The authority has not decided. If that is because it is unreachable, a member's heartbeat key counts. */
+    private CompletableFuture<Verdict> undecided(
+            RoutingContext http, Optional<Operations.Match> match, Attributes wanted, Supplier<Verdict> refusal) {
+        if (match.isEmpty() || !control.authority().orElseThrow().isUnreachable()) {
+            return done(refusal.get());
+        }
+        return byKey(http, match.get(), wanted)
+                .thenApply(found -> found.map(member -> control.perCaller().take(member.id())
+                                ? new Verdict.Go(new AccessGrant(member, match.get(), wanted, false), "")
+                                : limited(http, member, wanted))
+                        .orElseGet(refusal));
+    }
+
     private Verdict unknown(RoutingContext http, Caller caller, Attributes wanted, String reason) {
         audit.denied(http, caller, wanted, "unavailable", reason);
         return new Verdict.Stop(Problems.unavailable(reason));
@@ -192,11 +226,13 @@ public class AccessGuard {
                         .orElse(false)) {
             return done(new Verdict.Go(new AccessGrant(caller, match, wanted, true), ""));
         }
-        return decideAll(http, caller, match, wanted).thenApply(decided -> switch (decided.decision) {
+        return decideAll(http, caller, match, wanted).thenCompose(decided -> switch (decided.decision) {
             case AccessDecision.Allow(String reason) ->
-                new Verdict.Go(new AccessGrant(caller, match, wanted, false), reason);
-            case AccessDecision.Deny(String reason) -> new Verdict.Stop(forbidden(http, caller, decided.right, reason));
-            case AccessDecision.Unknown(String reason) -> unknown(http, caller, decided.right, reason);
+                done(new Verdict.Go(new AccessGrant(caller, match, wanted, false), reason));
+            case AccessDecision.Deny(String reason) ->
+                done(new Verdict.Stop(forbidden(http, caller, decided.right, reason)));
+            case AccessDecision.Unknown(String reason) ->
+                undecided(http, Optional.of(match), wanted, () -> unknown(http, caller, decided.right, reason));
         });
     }
 
@@ -222,7 +258,25 @@ public class AccessGuard {
         return byItself(caller, match, wanted)
                 .thenCompose(itself -> itself
                         ? CompletableFuture.completedFuture(new AccessDecision.Allow("the pod itself"))
-                        : control.decide(caller, wanted));
+                        : control.decide(caller, wanted)
+                                .thenCompose(byRight -> orByLabel(byRight, caller, match, wanted)));
+    }
+
+    /** A pod that is about to join a group may read it like a member. */
+    private CompletableFuture<AccessDecision> orByLabel(
+            AccessDecision byRight, Caller caller, Operations.Match match, Attributes wanted) {
+        Optional<Pod> reader = caller.pod()
+                .filter(pod -> SelfRule.question(pod, match, wanted).equals(Optional.of(SelfRule.Question.IS_MEMBER)));
+        if (!(byRight instanceof AccessDecision.Deny) || reader.isEmpty()) {
+            return CompletableFuture.completedFuture(byRight);
+        }
+        Authority authority = control.authority().orElseThrow();
+        return authority
+                .decideOn(wanted.namespace())
+                .thenCompose(allowed -> allowed instanceof AccessDecision.Allow
+                        ? authority.decideOnLabel(reader.get(), wanted.name())
+                        : CompletableFuture.completedFuture(allowed))
+                .thenApply(byLabel -> byLabel instanceof AccessDecision.Deny ? byRight : byLabel);
     }
 
     private CompletableFuture<Boolean> byItself(Caller caller, Operations.Match match, Attributes wanted) {

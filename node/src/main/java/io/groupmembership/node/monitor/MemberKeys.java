@@ -3,7 +3,9 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -21,6 +23,13 @@ public record MemberKeys(UUID clusterId, Supplier<ClusterSecrets> secrets) {
     /** The key that a joining member is given. */
     public HeartbeatKey of(String namespace, String group, String memberId, long incarnation) {
         return secrets.get().inUse().memberKey(clusterId, namespace, group, memberId, incarnation);
+    }
+
+    /** The key that a proof names; empty if this node does not have that secret. */
+    public Optional<HeartbeatKey> of(String namespace, String group, RequestProof proof) {
+        return secrets.get()
+                .find(proof.keyId())
+                .map(secret -> secret.memberKey(clusterId, namespace, group, proof.memberId(), proof.incarnation()));
     }
 
     KeyChoice of(MonitoredMember member) {

@@ -71,6 +71,46 @@ class PodRunApiTest {
     }
 
     @Test
+    void aLabelledPodReadsTheGroupThatItIsAboutToJoinAndNoOther() {
+        kubernetesHas(STARTS, "labels: {groupmembership.io/group: " + pod + "}");
+        String own = "/v1/namespaces/shop/groups/" + pod;
+        RequestSpecification root = given().header("Authorization", "Bearer x.root.x");
+        root.contentType("application/json")
+                .body("{}")
+                .put(own + "/policy")
+                .then()
+                .statusCode(200);
+
+        Map<String, Integer> statuses = Map.of(
+                own,
+                200,
+                own + "/policy",
+                200,
+                own + "/shards",
+                200,
+                own + "/removals",
+                403,
+                own.replace("/shop/", "/bank/"),
+                403,
+                GROUP,
+                403);
+        statuses.forEach((path, status) -> given().header("Authorization", "Bearer x." + pod + ".x")
+                .get(path)
+                .then()
+                .statusCode(status));
+    }
+
+    @Test
+    void theLabelOfALaterPodOfTheSameNameGivesNoRight() {
+        put(podJson(STARTS, "labels: {groupmembership.io/group: payments}").replace("uid: uid-", "uid: later-"));
+
+        given().header("Authorization", "Bearer x." + pod + ".x")
+                .get(GROUP)
+                .then()
+                .statusCode(403);
+    }
+
+    @Test
     void aCopyWithoutTheLabelIsNotAMember() {
         kubernetesHas(FIRST, "labels: {app: shop}");
 

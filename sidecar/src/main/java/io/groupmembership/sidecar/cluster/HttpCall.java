@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.cluster;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.api.Problem;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,7 @@ public final class HttpCall implements Closeable {
     private final ServerUrl node;
     private final NodeTransport transport;
     private final Lookup lookup;
+    private final UnaryOperator<NodeRequest> prover;
     private LimitedSocket socket = new LimitedSocket();
     private boolean closed;
     private final Map<String, String> headers = new HashMap<>();
@@ -71,6 +74,11 @@ public final class HttpCall implements Closeable {
     }
 
     HttpCall(ServerUrl node, NodeTransport transport, Lookup lookup) {
+        this(node, transport, lookup, UnaryOperator.identity());
+    }
+
+    HttpCall(ServerUrl node, NodeTransport transport, Lookup lookup, UnaryOperator<NodeRequest> prover) {
+        this.prover = prover;
         this.node = node;
         this.transport = transport;
         this.lookup = lookup;
@@ -105,7 +113,7 @@ public final class HttpCall implements Closeable {
      */
     public void send(NodeRequest request, byte[] value, Duration connectLimit, Duration limit) throws IOException {
         long endNanos = System.nanoTime() + limit.toNanos();
-        byte[] bytes = requestBytes(request);
+        byte[] bytes = requestBytes(prover.apply(request));
         LimitedSocket connection = connect(connectLimit, endNanos);
         connection.setTcpNoDelay(true);
         Socket secured = transport.secured(connection, node.place());
@@ -253,6 +261,11 @@ public final class HttpCall implements Closeable {
 
     public int status() {
         return status;
+    }
+
+    /** Reads the body of a refusal. */
+    public Problem problem() {
+        return ClusterJson.problem(status, body);
     }
 
     public Optional<String> header(String name) {

@@ -3,7 +3,9 @@ package io.groupmembership.sidecar.cluster;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -15,6 +17,7 @@ public final class NodeList {
     private final NodeTransport transport;
     private final RandomGenerator random;
     private int current;
+    private volatile UnaryOperator<NodeRequest> prover = UnaryOperator.identity();
 
     /** For nodes that use plain text. */
     public NodeList(List<HostPort> nodes, RandomGenerator random) {
@@ -31,7 +34,12 @@ public final class NodeList {
 
     /** Creates a call to a node. */
     public HttpCall call(ServerUrl node) {
-        return new HttpCall(node, transport);
+        return new HttpCall(node, transport, InetAddress::getAllByName, prover);
+    }
+
+    /** Sets what adds the member's proof to the requests of later calls. */
+    public void proveWith(UnaryOperator<NodeRequest> newProver) {
+        prover = newProver;
     }
 
     public int size() {

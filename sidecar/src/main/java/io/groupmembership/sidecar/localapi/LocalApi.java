@@ -1,6 +1,8 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
@@ -89,7 +91,7 @@ public final class LocalApi implements Closeable {
         } else {
             switch (request.path()) {
                 case "/v1/self" -> self.get(request.query(), answer);
-                case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, () -> {});
+                case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, call -> passView(answer, call));
                 default -> passWatch(request.lastEventId(), answer);
             }
         }
@@ -124,28 +126,58 @@ public final class LocalApi implements Closeable {
         String value = drained.group(1);
         NodeRequest amend =
                 new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"drained\":" + value + "}");
-        // the stream may be slower than the answer, after which the application must not be told that it leads
-        forward(amend, answer, value.equals("true") ? board::stepDown : () -> {});
+        forward(amend, answer, call -> {
+            // the stream may be slower than the answer, after which the application must not be told that it leads
+            if (call.status() == 200 && value.equals("true")) {
+                board.stepDown();
+            }
+            answer.pass(call, "application/json");
+        });
     }
 
-    /**
-     * Forwards the response of the first node that has one.
-     *
-     * @param onSuccess runs before a response with status 200 is forwarded
-     */
-    private void forward(NodeRequest request, HttpAnswer answer, Runnable onSuccess) throws IOException {
+    /** The group of a first member does not exist before its join, which may in turn wait for this answer. */
+    private void passView(HttpAnswer answer, HttpCall call) throws IOException {
+        if (call.status() != 404 || board.now().incarnation() != 0) {
+            answer.pass(call, "application/json");
+            return;
+        }
+        Problem problem = call.problem();
+        if (!problem.type().equals(Problem.TYPE_PREFIX + "unknown-group")) {
+            answer.refuse(404, "not-found", problem.detail());
+            return;
+        }
+        answer.send(200, "application/json", ClusterJson.object(json -> {
+            json.writeStringField("namespace", path.namespace());
+            json.writeStringField("group", path.group());
+            json.writeNumberField("view", 0);
+            json.writeArrayFieldStart("members");
+            json.writeEndArray();
+        }));
+    }
+
+    private interface Response {
+        void pass(HttpCall call) throws IOException;
+    }
+
+    /** Hands over the response of the first node that has a final one. If none has, the refusal gives their reason. */
+    private void forward(NodeRequest request, HttpAnswer answer, Response response) throws IOException {
+        Optional<String> reason = Optional.empty();
         for (ServerUrl node : nodes.inTurn()) {
             try (HttpCall call = nodes.call(node)) {
                 if (opens(call, request)) {
-                    if (call.status() == 200) {
-                        onSuccess.run();
-                    }
-                    answer.pass(call, "application/json");
+                    response.pass(call);
                     return;
+                }
+                if (call.status() == 503) {
+                    reason = Optional.of(call.problem().detail());
                 }
             }
         }
-        refuseWithoutNode(answer);
+        answer.with("Retry-After", "1")
+                .refuse(
+                        503,
+                        reason.isPresent() ? "unavailable" : "no-node",
+                        reason.orElse("no node can answer for the group at the moment"));
     }
 
     private void passWatch(Optional<String> lastEventId, HttpAnswer answer) throws IOException {
@@ -159,16 +191,7 @@ public final class LocalApi implements Closeable {
             return;
         }
         try {
-            for (ServerUrl node : nodes.inTurn()) {
-                try (HttpCall call = nodes.call(node)) {
-                    if (opens(call, NodeRequest.watch(path.watch(), lastEventId.orElse(null)))) {
-                        call.limitEachRead(SILENCE_LIMIT);
-                        relay(answer, call);
-                        return;
-                    }
-                }
-            }
-            refuseWithoutNode(answer);
+            forward(NodeRequest.watch(path.watch(), lastEventId.orElse(null)), answer, call -> relay(answer, call));
         } finally {
             watches.release();
         }
@@ -190,6 +213,7 @@ public final class LocalApi implements Closeable {
 
     /** Forwards a node's stream, with the agent's own events in between. */
     private void relay(HttpAnswer answer, HttpCall call) throws IOException {
+        call.limitEachRead(SILENCE_LIMIT);
         if (call.status() != 200) {
             answer.pass(call, "application/problem+json");
             return;
@@ -208,10 +232,6 @@ public final class LocalApi implements Closeable {
         return !text.isEmpty()
                 && text.length() <= LONGEST_EVENT_ID
                 && text.chars().allMatch(c -> c >= '0' && c <= '9');
-    }
-
-    private static void refuseWithoutNode(HttpAnswer answer) throws IOException {
-        answer.with("Retry-After", "1").refuse(503, "no-node", "no node can answer for the group at the moment");
     }
 
     @Override

@@ -245,7 +245,7 @@ final class GroupFollower {
             // a group that does not exist has no members, and a pod may read its group only while it is a member; but
             // this node may lag behind
             doubts += call.status() == 404 || call.status() == 403 ? 1 : 0;
-            throw new IOException("HTTP status " + call.status());
+            throw new IOException(call.problem().detail());
         }
         call.limitEachRead(SILENCE_LIMIT);
         EventStream events = new EventStream(call.body(), this::progressed);

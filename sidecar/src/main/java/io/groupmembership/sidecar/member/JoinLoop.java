@@ -71,6 +71,9 @@ public final class JoinLoop {
         /** The membership of this instance has ended. */
         record InstanceEnded() implements Outcome {}
 
+        /** No node can decide now on the repeated join of a member. */
+        record Postponed() implements Outcome {}
+
         /** An instance that joined later is now the member. */
         record Succeeded(long incarnation) implements Outcome {}
 
@@ -146,9 +149,10 @@ public final class JoinLoop {
      * Asks without a time limit.
      *
      * @param highestHeld the greatest incarnation that this process has had; 0 before the first
+     * @param isMember whether the instance has been admitted. It then gives up after as many failures as there are nodes
      */
-    Outcome join(UUID instance, long highestHeld) {
-        return join(instance, highestHeld, WITHOUT_END);
+    Outcome join(UUID instance, long highestHeld, boolean isMember) {
+        return join(instance, highestHeld, isMember, WITHOUT_END);
     }
 
     /** Repeats the join of an instance that is a member, and ignores the answer. */
@@ -173,10 +177,10 @@ public final class JoinLoop {
 
     /** Asks for a member without an agent, for this long at most. */
     public Outcome joinWithoutAgent(Duration patience) {
-        return join(null, 0, patience);
+        return join(null, 0, false, patience);
     }
 
-    private Outcome join(@Nullable UUID instance, long highestHeld, Duration patience) {
+    private Outcome join(@Nullable UUID instance, long highestHeld, boolean isMember, Duration patience) {
         Backoff backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         Optional<Duration> replacesAfter = manner.replacesAfter();
         long begunNanos = System.nanoTime();
@@ -293,6 +297,9 @@ public final class JoinLoop {
                     failures++;
                     if (failures >= nodes.size()) {
                         errors.sayAtTimes("no node has accepted the join yet, retrying: " + node + ": " + other.why());
+                        if (isMember) {
+                            return new Outcome.Postponed();
+                        }
                     }
                     why = node + ": " + other.why();
                     wait = other.time().plus(backoff.next());

@@ -131,6 +131,9 @@ final class Lead {
     private int send(ServerUrl node, NodeRequest request) throws IOException {
         try (HttpCall call = nodes.call(node)) {
             call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
+            if (call.status() >= 500) {
+                throw new IOException(call.problem().detail());
+            }
             return call.status();
         }
     }

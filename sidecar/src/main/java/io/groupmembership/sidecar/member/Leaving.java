@@ -103,7 +103,7 @@ final class Leaving {
                 if (status < 300 || status == 404 || status == 409) {
                     return status;
                 }
-                why = node + " answered with HTTP status " + status;
+                why = node + ": " + call.problem().detail();
                 if (status == 425 && ++refused == MAX_REFUSALS) {
                     errors.say("did not leave, because the application is still running: it stays a member"
                             + " until its lease ends");

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link Unreached}). If
  *       the application answers the heartbeats, also wait until it does.
  *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
- *       the same join.
+ *       the same join. If no node can decide on it, follow the views again, so that a handover is not missed.
  *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
  *       the old one when its lease has run out.
  *   <li>If a stop is requested: leave. If a join has no response yet, or must wait: withdraw it.
@@ -159,7 +159,7 @@ public final class Membership {
         Backoff doubts = new Backoff(BACKOFF_BASE, BACKOFF_MOST, random);
         board.joining(instance);
         while (true) {
-            switch (joinLoop.join(instance, highestHeld)) {
+            switch (joinLoop.join(instance, highestHeld, member)) {
                 case JoinLoop.Outcome.Stopped stopped -> {
                     if (!member && stopped.asked()) {
                         new Leaving(nodes, path, stop, errors).withdraw(instance);
@@ -192,6 +192,9 @@ public final class Membership {
                         return leave();
                     }
                     continue;
+                }
+                case JoinLoop.Outcome.Postponed _ -> {
+                    // the reason for the doubt comes up again if it lasts
                 }
                 case JoinLoop.Outcome.Joined in -> {
                     if (!adopt(in)) {
@@ -249,6 +252,11 @@ public final class Membership {
         }
         if (!known) {
             endFollowing();
+        }
+        // before the follower's first request
+        Optional<HeartbeatKey> key = key(membership.heartbeat());
+        key.ifPresent(one -> nodes.proveWith(new Prover(path.memberId(), membership.incarnation(), one)));
+        if (!known) {
             highestHeld = membership.incarnation();
             member = true;
             admission = new Admission(in, System.nanoTime());
@@ -260,7 +268,6 @@ public final class Membership {
             board.admitted(highestHeld, membership.view(), membership.monitor());
             follower = new GroupFollower(nodes, path, board, stop, errors, random, in);
         }
-        Optional<HeartbeatKey> key = key(membership.heartbeat());
         if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {
             errors.sayAtTimes(
                     "the node sent no key for heartbeats: the agent can't answer them, and the member will be removed");

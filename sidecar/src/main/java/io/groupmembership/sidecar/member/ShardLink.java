@@ -5,7 +5,6 @@ import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.events.EventStream;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
@@ -128,7 +127,7 @@ final class ShardLink {
 
     private static void expect(HttpCall call, int status) throws IOException {
         if (call.status() != status) {
-            Problem problem = ClusterJson.problem(call.status(), call.body());
+            Problem problem = call.problem();
             throw new IOException(
                     problem.type().endsWith(":not-found") ? "this node is too old for shards" : problem.detail());
         }

@@ -270,6 +270,24 @@ class LocalApiTest {
     }
 
     @Test
+    void aGroupThatDoesNotExistIsEmptyUntilTheMemberHasJoined() throws IOException {
+        node.view(FakeNode.Answer.of(
+                404, FakeNode.problem(404, "none", null, null).replace(":x", ":unknown-group")));
+        assertThat(get("/v1/view", 200))
+                .isEqualTo("{\"namespace\":\"default\",\"group\":\"payments\",\"view\":0,\"members\":[]}");
+
+        StatusBoardAccess.member(board, 17, 3, "a");
+        get("/v1/view", 404);
+    }
+
+    @Test
+    void aNodesReasonForHavingNoViewIsPassedOn() throws IOException {
+        node.view(FakeNode.Answer.of(503, FakeNode.problem(503, "the API server is away", null, null)));
+
+        assertThat(get("/v1/view", 503)).contains("the API server is away").doesNotContain("no node", "no-node");
+    }
+
+    @Test
     void withoutANodeThereIsNoView() throws IOException {
         node.close();
         try (HttpCall call = open(NodeRequest.get("/v1/view"))) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
@@ -14,6 +15,7 @@ import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +38,7 @@ class LeadTest {
 
     private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, BootClock.system());
     private final StopRequest stop = new StopRequest();
+    private final List<String> said = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private Membership membership;
     private CompletableFuture<Membership.Ending> ending;
@@ -44,7 +48,7 @@ class LeadTest {
         node = new FakeNode().onJoinAdmit(17, 3);
         NodeList nodes = new NodeList(List.of(node.address()), new Random(1));
         GroupPath path = new GroupPath("default", "payments", "a");
-        ErrorLines errors = new ErrorLines(_ -> {});
+        ErrorLines errors = new ErrorLines(said::add);
         JoinLoop.Addresses place = new JoinLoop.Addresses("10.0.0.1:7000", "udp", "10.0.0.1:7118");
         JoinLoop joinLoop = new JoinLoop(
                 nodes,
@@ -138,6 +142,33 @@ class LeadTest {
         acknowledge(reader);
 
         await().until(() -> amendments().contains(GIVE_UP));
+    }
+
+    @Test
+    void requestsProveTheHeartbeatKeyAndARefusalKeepsItsReason() {
+        node.onAmend(Answer.of(503, FakeNode.problem(503, "the API server is away", null, null)));
+        lead(LONG);
+        drained(4, true);
+        await().until(() -> amendments().size() == 2);
+
+        for (Seen seen :
+                List.of(node.watchesSeen().getFirst(), node.amendments().getFirst())) {
+            byte[] body = seen.body().getBytes(StandardCharsets.UTF_8);
+            assertThat(seen.proof())
+                    .isEqualTo(RequestProof.of(FakeMonitor.KEY, "a", 17, seen.method(), seen.path(), body)
+                            .text());
+        }
+        assertThat(said).anyMatch(line -> line.matches(".*can't give up the lead: .*: the API server is away"));
+    }
+
+    @Test
+    void aMemberFollowsItsGroupWhileNoNodeCanDecideOnItsRepeatedJoin() {
+        node.onJoin(Answer.of(503, "{}"));
+        membership.askForKey();
+
+        await().until(() -> node.watchesSeen().size() == 2);
+        lead(LONG);
+        assertThat(board.now().leads()).isTrue();
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ApiServer {
     static final int MAX_IN_FLIGHT = 64;
+    static final String UNREACHABLE = "the Kubernetes API server can't be reached";
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     private static final long LIMIT_MILLIS = 3_000;
     private static final int MAX_BYTES = 1 << 20;
@@ -55,6 +56,7 @@ final class ApiServer {
     private final Semaphore places = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
+    private final Reachability reachability = new Reachability();
     private volatile Connection connection;
     private String problem = "";
 
@@ -109,6 +111,10 @@ final class ApiServer {
         return send(path, Optional.of(body));
     }
 
+    boolean isUnreachable() {
+        return reachability.isUnreachable();
+    }
+
     long calls() {
         return calls.get();
     }
@@ -121,10 +127,11 @@ final class ApiServer {
     private CompletableFuture<Answer> send(String path, Optional<JsonNode> body) {
         if (!places.tryAcquire()) {
             failures.incrementAndGet();
-            return CompletableFuture.completedFuture(
-                    Answer.none("too many calls to the Kubernetes API server are in progress"));
+            return CompletableFuture.completedFuture(Answer.none(
+                    isUnreachable() ? UNREACHABLE : "too many calls to the Kubernetes API server are in progress"));
         }
         Connection now = connection;
+        long mark = reachability.began();
         CompletableFuture<HttpResponse<byte[]>> call;
         try {
             calls.incrementAndGet();
@@ -134,7 +141,12 @@ final class ApiServer {
                     .header("Accept", "application/json");
             body.ifPresent(json -> request.header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString(json.toString())));
-            call = now.client.sendAsync(request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES));
+            call = now.client.sendAsync(request.build(), head -> {
+                // before the body, because one that is too large is no outage
+                reachability.heard(head.statusCode());
+                return BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES)
+                        .apply(head);
+            });
         } catch (RuntimeException e) {
             call = CompletableFuture.failedFuture(e);
         }
@@ -142,6 +154,7 @@ final class ApiServer {
         // the request's own timeout covers only the headers of the answer
         return sent.copy().orTimeout(LIMIT_MILLIS + 500, TimeUnit.MILLISECONDS).handle((response, failure) -> {
             places.release();
+            reachability.ended(mark);
             if (failure != null) {
                 sent.cancel(true);
                 if (failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException) {
@@ -166,7 +179,7 @@ final class ApiServer {
     private Answer failed(Throwable failure) {
         failures.incrementAndGet();
         LOG.debug("a call to the API server failed", failure);
-        return Answer.none("the Kubernetes API server can't be reached");
+        return Answer.none(UNREACHABLE);
     }
 
     private Answer answer(HttpResponse<byte[]> response) {

@@ -16,17 +16,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Asks the API server for a token's user (TokenReview), a caller's rights (SubjectAccessReview) and a pod's addresses.
- * Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
+ * Asks the API server for a token's user (TokenReview), a caller's rights (SubjectAccessReview) and a pod's addresses
+ * and label. Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
  */
 public final class KubernetesAuthority implements Authority {
     private static final Duration HOLDS = Duration.ofSeconds(10);
     private static final Duration REFUSED = Duration.ofSeconds(3);
     private static final Duration UNKNOWN = Duration.ofSeconds(1);
+
+    /** How long a request waits for a server that was unreachable: one that is back can answer, and agents still wait. */
+    private static final long OUTAGE_PATIENCE_MILLIS = 250;
+
     private static final int MAX_ANSWERS = 4_096;
     private static final int MAX_TOKEN_CHARACTERS = 8_192;
 
@@ -37,6 +42,7 @@ public final class KubernetesAuthority implements Authority {
     private final QuestionCache<String, Authentication> callers;
     private final QuestionCache<String, AccessDecision> decisions;
     private final QuestionCache<String, AccessDecision> namespaces;
+    private final QuestionCache<String, AccessDecision> labels;
     private final QuestionCache<Pod, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
 
@@ -54,6 +60,7 @@ public final class KubernetesAuthority implements Authority {
         this.allowedNamespaces = allowedNamespaces;
         this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);
+        labels = decisions(clock);
         callers = new QuestionCache<>(
                 MAX_ANSWERS,
                 answer -> answer instanceof Authentication.Known,
@@ -86,6 +93,24 @@ public final class KubernetesAuthority implements Authority {
     @Override
     public void refresh() {
         server.refresh();
+        // notices an outage before a handover has to wait for that, and its end even if nobody calls
+        var _ = server.get("/version");
+    }
+
+    @Override
+    public boolean isUnreachable() {
+        return server.isUnreachable();
+    }
+
+    /** The call goes on after a request has stopped waiting for it. */
+    private <T> CompletableFuture<T> brieflyInAnOutage(CompletableFuture<T> answer, T unknown) {
+        return isUnreachable()
+                ? answer.copy().completeOnTimeout(unknown, OUTAGE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                : answer;
+    }
+
+    private CompletableFuture<AccessDecision> brieflyInAnOutage(CompletableFuture<AccessDecision> decision) {
+        return brieflyInAnOutage(decision, new AccessDecision.Unknown(ApiServer.UNREACHABLE));
     }
 
     public long calls() {
@@ -103,20 +128,22 @@ public final class KubernetesAuthority implements Authority {
             return CompletableFuture.completedFuture(
                     new Authentication.Refused("the token is not a service account token"));
         }
-        return callers.ask(
-                AccessPolicy.sha256(token),
-                () -> server.post("/apis/authentication.k8s.io/v1/tokenreviews", Questions.tokenReview(token))
-                        .thenApply(Questions::authentication));
+        return brieflyInAnOutage(
+                callers.ask(
+                        AccessPolicy.sha256(token),
+                        () -> server.post("/apis/authentication.k8s.io/v1/tokenreviews", Questions.tokenReview(token))
+                                .thenApply(Questions::authentication)),
+                new Authentication.Unknown(ApiServer.UNREACHABLE));
     }
 
     @Override
     public CompletableFuture<AccessDecision> decide(Caller caller, Attributes wanted) {
         // a hash, because the names in a path are not validated yet, and may have kilobytes
         JsonNode review = Questions.subjectAccessReview(caller, scoped(wanted));
-        return decisions.ask(
+        return brieflyInAnOutage(decisions.ask(
                 AccessPolicy.sha256(review.toString()),
                 () -> server.post("/apis/authorization.k8s.io/v1/subjectaccessreviews", review)
-                        .thenApply(Questions::decision));
+                        .thenApply(Questions::decision)));
     }
 
     /** These rights count in the nodes' namespace. Otherwise they could only be granted for all clusters. */
@@ -130,10 +157,17 @@ public final class KubernetesAuthority implements Authority {
     public CompletableFuture<AccessDecision> decideOn(String namespace) {
         return allowedNamespaces.isEmpty()
                 ? CompletableFuture.completedFuture(new AccessDecision.Allow("all namespaces are allowed"))
-                : namespaces.ask(
+                : brieflyInAnOutage(namespaces.ask(
                         namespace,
                         () -> server.get(Questions.namespacePath(namespace, allowedNamespaces.get()))
-                                .thenApply(answer -> Questions.allowed(answer, namespace)));
+                                .thenApply(answer -> Questions.allowed(answer, namespace))));
+    }
+
+    @Override
+    public CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group) {
+        return brieflyInAnOutage(labels.ask(
+                AccessPolicy.sha256(pod.uid() + "/" + group),
+                () -> server.get(Questions.podPath(pod)).thenApply(answer -> Questions.labelled(answer, pod, group))));
     }
 
     @Override

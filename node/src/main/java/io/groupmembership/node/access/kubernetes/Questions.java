@@ -8,6 +8,7 @@ import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.Pods.Pod;
+import io.groupmembership.protocol.PodRun;
 import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Builds requests to the API server and reads its answers: TokenReview and SubjectAccessReview, and a pod's addresses.
+ * Builds requests to the API server and reads its answers: TokenReview and SubjectAccessReview, and a pod's addresses
+ * and label.
  */
 final class Questions {
     static final String AUDIENCE = "groupmembership.io";
@@ -124,6 +126,19 @@ final class Questions {
             }
         }
         return Optional.of(addresses);
+    }
+
+    /** Nodes may read pods only in namespaces that have members, so 403 means that the pod is not about to join. */
+    static AccessDecision labelled(ApiServer.Answer answer, Pod pod, String group) {
+        if (answer.status() != 200 && answer.status() != 403 && answer.status() != 404) {
+            return new AccessDecision.Unknown(problem(answer, "read a pod"));
+        }
+        JsonNode metadata = answer.json().path("metadata");
+        return pod.uid().equals(metadata.path("uid").textValue())
+                        && group.equals(
+                                metadata.path("labels").path(PodRun.GROUP_LABEL).textValue())
+                ? new AccessDecision.Allow("the pod has the label of the group")
+                : new AccessDecision.Deny("the pod does not have the label of the group");
     }
 
     /** @param selector a label selector of namespaces, in kubectl's syntax */

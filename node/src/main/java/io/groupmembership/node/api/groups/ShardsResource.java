@@ -10,6 +10,7 @@ import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.LargeAnswers;
+import io.groupmembership.node.http.OutageAccess;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.ResourceNames;
@@ -19,6 +20,7 @@ import io.groupmembership.protocol.api.ShardReport;
 import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
@@ -33,6 +35,7 @@ import jakarta.ws.rs.core.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
@@ -56,8 +59,10 @@ public class ShardsResource {
     private final Reads reads;
     private final Writes writes;
     private final EncodedBodies bodies;
+    private final OutageAccess outage;
 
-    ShardsResource(Reads reads, Writes writes, EncodedBodies bodies) {
+    ShardsResource(Reads reads, Writes writes, EncodedBodies bodies, OutageAccess outage) {
+        this.outage = outage;
         this.reads = reads;
         this.writes = writes;
         this.bodies = bodies;
@@ -153,19 +158,34 @@ public class ShardsResource {
             @PathParam("memberId") String memberId,
             @Context RoutingContext http) {
         ShardReport report = CollectedBody.json(http, ShardReport.class);
-        Command.ReportShards command = new Command.ReportShards(
+        Command.ReportShards asked = new Command.ReportShards(
                 ResourceNames.group(namespace, groupName),
                 ResourceNames.memberId(memberId),
                 Incarnations.required(http),
                 upTo("capacity", report.capacity(), Limits.SHARDS),
                 grants(Objects.requireNonNullElse(report.released(), List.of())));
-        return writes.propose(
+        return (OutageAccess.isByKey(http) ? givingUp(http, asked) : CompletableFuture.completedFuture(asked))
+                .thenCompose(command -> writes.propose(
                         http,
                         List.of(namespace, groupName, "members", memberId, "shards"),
-                        digest -> digest.add(command.toString()),
-                        command)
+                        digest -> digest.add(asked.toString()),
+                        command))
                 .thenAccept(Refusals::accepted)
                 .thenApply(_ -> Response.noContent().build());
+    }
+
+    /** A heartbeat key can't raise the capacity. The releases of such a report still count: others wait for them. */
+    private CompletableFuture<Command.ReportShards> givingUp(RoutingContext http, Command.ReportShards asked) {
+        return reads.readLatest(state -> state.shardsOf(asked.group(), asked.memberId(), asked.incarnation()))
+                .thenApply(list -> {
+                    int capacity = Math.min(
+                            asked.capacity(), list.orElse(ShardList.NONE).capacity());
+                    outage.confirm(
+                            http,
+                            capacity == asked.capacity() || !asked.released().isEmpty());
+                    return new Command.ReportShards(
+                            asked.group(), asked.memberId(), asked.incarnation(), capacity, asked.released());
+                });
     }
 
     private static List<Grant> grants(List<ShardReport.@Nullable Released> released) {

@@ -6,10 +6,12 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.node.access.OutageRule;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Incarnations;
+import io.groupmembership.node.http.OutageAccess;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -27,8 +29,10 @@ class Amendments {
     private final Writes writes;
     private final Handovers handovers;
     private final OldAgentHandovers oldAgents;
+    private final OutageAccess outage;
 
-    Amendments(Writes writes, Handovers handovers, OldAgentHandovers oldAgents) {
+    Amendments(Writes writes, Handovers handovers, OldAgentHandovers oldAgents, OutageAccess outage) {
+        this.outage = outage;
         this.writes = writes;
         this.handovers = handovers;
         this.oldAgents = oldAgents;
@@ -38,6 +42,7 @@ class Amendments {
     CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = Incarnations.parse(http, "incarnation");
         AmendRequest request = CollectedBody.json(http, AmendRequest.class);
+        outage.confirm(http, OutageRule.onlyGivesUp(request));
         List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
         // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
@@ -46,7 +51,10 @@ class Amendments {
                 List.of(group.namespace(), group.name(), "members", memberId),
                 digest -> digest.add(incarnation.orElse(0)).add(amendments.toString()));
         CompletableFuture<Result> result;
-        if (request.token() != null) {
+        if (request.token() != null && OutageAccess.isByKey(http)) {
+            // the weaker form needs one idempotency key for all repetitions, but a member's differs from its pod's
+            result = handovers.namingToken(amend, request.token(), key);
+        } else if (request.token() != null) {
             result = handovers.giveUp(amend, request.token(), key);
         } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
             result = oldAgents.giveUp(amend);

@@ -64,7 +64,8 @@ class Handovers {
                 : comparingHere(amend, token, Optional.empty());
     }
 
-    private CompletableFuture<Result> namingToken(Amend amend, long token, Optional<IdempotencyKey> key) {
+    /** Fails if the format level is below {@link FormatLevel#TOKENS}, and can't rise. */
+    CompletableFuture<Result> namingToken(Amend amend, long token, Optional<IdempotencyKey> key) {
         List<Amendment> amendments = amend.amendments().stream()
                 .map(one -> one.equals(WITHOUT_TOKEN) ? new Amendment.GivesUp(token) : one)
                 .toList();

@@ -82,7 +82,7 @@ class JoinGuard {
             RoutingContext http, AccessGrant grant, Pod pod, List<Joiner> joiners) {
         return control.authority().orElseThrow().addressesOf(pod).thenCompose(addresses -> {
             if (addresses.isEmpty()) {
-                throw Problems.unavailable("the addresses of pod " + pod.name() + " are unavailable");
+                throw Problems.unavailable("the Kubernetes API server did not tell the addresses of pod " + pod.name());
             }
             Optional<String> foreign = joiners.stream()
                     .flatMap(joiner -> addressProblem(joiner, addresses.get()).stream())

@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Answers TokenReview, SubjectAccessReview and GET of a pod as an API server does, over HTTPS. A token is
  * {@code x.NAME.x}; {@link #USERS} has the rights. A pod that is PUT is kept; the token of pod {@code run-a} is
- * {@code x.run-a.x}, and its uid {@code uid-run-a}.
+ * {@code x.run-a.x}, and its uid {@code uid-run-a}. PUT a status to {@code /fault}, and all requests get that; with 0 they
+ * hang, and with 200 they work again.
  */
 public final class FakeApiServer implements AutoCloseable {
     /** PUT this as a pod, and requests for that pod fail. */
@@ -58,7 +59,7 @@ public final class FakeApiServer implements AutoCloseable {
     private final Path credentials;
     final AtomicInteger reviews = new AtomicInteger();
     volatile String expectedToken = "node-token";
-    volatile boolean broken;
+    volatile int fault = 200;
 
     public FakeApiServer(Path directory) throws Exception {
         credentials = Files.createDirectories(directory);
@@ -86,8 +87,16 @@ public final class FakeApiServer implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             String path = exchange.getRequestURI().getPath();
-            if (broken) {
-                send(exchange, 500, "{}");
+            int failing = fault;
+            if (path.equals("/fault")) {
+                fault = Integer.parseInt(new String(body, StandardCharsets.UTF_8));
+                send(exchange, 200, "{}");
+            } else if (failing == 0) {
+                while (fault == 0) {
+                    pause();
+                }
+            } else if (failing != 200) {
+                send(exchange, failing, "{}");
             } else if (!("Bearer " + expectedToken)
                     .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 send(exchange, 401, "{}");
@@ -186,6 +195,7 @@ public final class FakeApiServer implements AutoCloseable {
 
     @Override
     public void close() {
+        fault = 200;
         server.stop(0);
     }
 }

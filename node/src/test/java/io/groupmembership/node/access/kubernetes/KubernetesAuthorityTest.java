@@ -1,6 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Attributes;
@@ -97,7 +98,7 @@ class KubernetesAuthorityTest {
                 .isInstanceOfSatisfying(
                         AccessDecision.Deny.class,
                         deny -> assertThat(deny.reason()).contains("bank"));
-        server.broken = true;
+        server.fault = 500;
         assertThat(authority.decideOn("other").join()).isInstanceOf(AccessDecision.Unknown.class);
         assertThat(new KubernetesAuthority(URI.create(server.url()), server.credentials(), Optional.empty(), () -> now)
                         .decideOn("other")
@@ -108,7 +109,7 @@ class KubernetesAuthorityTest {
     @Test
     void duringAnOutageCachedAnswersHoldUntilTheyExpireAndThenAreUnknown() {
         Caller ci = caller("x.ci.x");
-        server.broken = true;
+        server.fault = 500;
 
         now = Duration.ofSeconds(9).toNanos();
         assertThat(caller("x.ci.x")).isEqualTo(ci);
@@ -124,6 +125,18 @@ class KubernetesAuthorityTest {
 
         assertThat(authority.authenticate("x.ci.x").join()).isInstanceOf(Authentication.Unknown.class);
         assertThat(authority.failures()).isEqualTo(1);
+        assertThat(authority.isUnreachable()).isTrue();
+    }
+
+    @Test
+    void anOutageAndItsEndAreNoticedWithoutACaller() {
+        server.fault = 503;
+        authority.refresh();
+        await().until(authority::isUnreachable);
+
+        server.fault = 200;
+        authority.refresh();
+        await().until(() -> !authority.isUnreachable());
     }
 
     @Test

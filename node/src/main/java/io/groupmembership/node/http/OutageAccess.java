@@ -1,0 +1,87 @@
+package io.groupmembership.node.http;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.node.access.Attributes;
+import io.groupmembership.node.access.Caller;
+import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.access.OutageRule;
+import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.heartbeat.RequestProof;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Carries out the {@link OutageRule}. The guard admits a request by its head. A resource that changes a member then
+ * calls {@link #confirm}, because only the body shows whether the member gives something up.
+ */
+@ApplicationScoped
+public class OutageAccess {
+    private static final String REASON = "the member's heartbeat key, while the Kubernetes API server can't be reached";
+
+    private static final String ONLY = "the Kubernetes API server can't be reached: until it is back, a member can only"
+            + " read its group, and give up its lead and shards";
+
+    private final MemberKeys keys;
+    private final Replica replica;
+    private final AccessAudit audit;
+
+    OutageAccess(MemberKeys keys, Replica replica, AccessAudit audit) {
+        this.keys = keys;
+        this.replica = replica;
+        this.audit = audit;
+    }
+
+    /** The present member that has proved this request, if the rule allows it. It waits for the state's lock. */
+    Optional<Caller> member(RoutingContext http, Operations.Match match, Attributes wanted) {
+        HttpServerRequest request = http.request();
+        String name = match.parameters().getOrDefault("group", "");
+        GroupKey group = new GroupKey(wanted.namespace(), name);
+        return proof(http)
+                .filter(proof -> OutageRule.allows(
+                        match, wanted, http.queryParams().getAll("incarnation"), proof.memberId(), proof.incarnation()))
+                .filter(proof -> keys.of(wanted.namespace(), name, proof)
+                        .filter(key -> proof.isAuthentic(key, request.method().name(), request.uri()))
+                        .isPresent())
+                // no barrier: a change names the incarnation, and the state compares that again
+                .filter(proof -> replica.read(state -> state.member(group, proof.memberId())
+                        .filter(member -> member.incarnation() == proof.incarnation())
+                        .isPresent()))
+                .map(proof -> new Caller(
+                        Caller.Proof.HEARTBEAT_KEY,
+                        "member:" + wanted.namespace() + "/" + name + "/" + proof.memberId() + "#"
+                                + proof.incarnation(),
+                        "",
+                        Set.of(),
+                        Optional.empty()));
+    }
+
+    private static Optional<RequestProof> proof(RoutingContext http) {
+        return Optional.ofNullable(http.request().getHeader(RequestProof.HEADER))
+                .flatMap(RequestProof::parse);
+    }
+
+    /** Whether nothing but a heartbeat key has admitted this request. */
+    public static boolean isByKey(RoutingContext http) {
+        return AccessGrant.of(http).filter(AccessGrant::isByKey).isPresent();
+    }
+
+    /** Throws a problem if a request by key does more than give up, or does not have the body that was proved. */
+    public void confirm(RoutingContext http, boolean onlyGivesUp) {
+        if (!isByKey(http)) {
+            return;
+        }
+        AccessGrant grant = AccessGrant.of(http).orElseThrow();
+        boolean proved = proof(http).orElseThrow().covers(CollectedBody.bytes(http));
+        if (!proved || !onlyGivesUp) {
+            String reason =
+                    proved ? ONLY : "the Kubernetes API server can't be reached, and the proof is for another body";
+            audit.denied(http, grant.caller(), grant.wanted(), "unavailable", reason);
+            throw Problems.unavailable(reason);
+        }
+        audit.allowed(http, grant.caller(), grant.wanted(), REASON);
+    }
+}
