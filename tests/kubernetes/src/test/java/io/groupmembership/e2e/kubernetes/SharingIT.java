@@ -96,7 +96,11 @@ class SharingIT {
         platform.kubectl("delete", "gmc/shared", ADMIN, DRY);
 
         kubernetes.kubectl(
-                "create", "clusterrolebinding", "sharing-test", "--clusterrole=groupmembership-share", "--group=sharers");
+                "create",
+                "clusterrolebinding",
+                "sharing-test",
+                "--clusterrole=groupmembership-share",
+                "--group=sharers");
         try {
             platform.await("the right counts", () -> {
                 try {
@@ -119,7 +123,8 @@ class SharingIT {
         team.await(
                 "the webhook knows the Group",
                 () -> kubernetes
-                        .feedKubectl(pod("named", "named", ""), "-n", team.name(), "create", "-f", "-", DRY, "-o", "yaml")
+                        .feedKubectl(
+                                pod("named", "named", ""), "-n", team.name(), "create", "-f", "-", DRY, "-o", "yaml")
                         .contains(CLUSTER + ": " + SHARED));
         assertThat(claims()).as("after dry runs").doesNotContain(".named");
     }
@@ -176,8 +181,11 @@ class SharingIT {
     void aNamespaceWithOnlyMembersKeepsItsSecrets() {
         guests.apply(Manifests.groupWithService("web")).apply(Manifests.deployment("web", "web", 1));
 
-        guests.await("the leader gets traffic", () -> guests.endpoints("web-leader").size() == 1);
-        guests.await("it has its label", () -> guests.pods("groupmembership.io/leader", "web").size() == 1);
+        guests.await(
+                "the leader gets traffic", () -> guests.endpoints("web-leader").size() == 1);
+        guests.await(
+                "it has its label",
+                () -> guests.pods("groupmembership.io/leader", "web").size() == 1);
         assertThat(guests.kubectl("auth", "can-i", "--list", OPERATOR))
                 .contains("endpointslices")
                 .doesNotContain("secrets", "statefulsets", "serviceaccounts");
