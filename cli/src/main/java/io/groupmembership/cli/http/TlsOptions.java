@@ -34,7 +34,7 @@ public final class TlsOptions {
             description = "The client certificate (PEM). Default: $GM_CERTIFICATE, else that of gm up.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its private key (PEM, PKCS #8). Default: $GM_KEY.")
+    @Option(names = "--key", paramLabel = "FILE", description = "Its private key (PEM). Default: $GM_KEY.")
     private Optional<Path> key = Optional.empty();
 
     @Option(

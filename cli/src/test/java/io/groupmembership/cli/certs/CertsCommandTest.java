@@ -127,7 +127,7 @@ final class CertsCommandTest {
 
         assertThat(wide.exitCode()).isEqualTo(ExitCode.ERROR);
         assertThat(wide.err()).endsWith("ca.key: it is UTF-16: save it as UTF-8\n");
-        assertThat(encrypted.err()).contains("ca.key: has no private key in PKCS #8", "convert it: openssl pkey");
+        assertThat(encrypted.err()).contains("ca.key: has an encrypted key: decrypt it: openssl pkey");
         assertThat(directory().resolve("ann")).doesNotExist();
     }
 

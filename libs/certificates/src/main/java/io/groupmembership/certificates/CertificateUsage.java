@@ -1,6 +1,9 @@
 package io.groupmembership.certificates;
 
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -18,6 +21,12 @@ public enum CertificateUsage {
     /** @param id the object identifier in RFC 5280, section 4.2.1.12 */
     CertificateUsage(String id) {
         this.id = id;
+    }
+
+    /** A certificate that lists no usages allows all. */
+    public boolean isAllowedBy(X509Certificate certificate) throws CertificateParsingException {
+        List<String> listed = certificate.getExtendedKeyUsage();
+        return listed == null || listed.contains(id) || listed.contains(KeyPurposeId.anyExtendedKeyUsage.getId());
     }
 
     KeyPurposeId purpose() {

@@ -89,7 +89,7 @@ public final class ClientBuilder {
         return set(Setting.CA, file);
     }
 
-    /** The client certificate (PEM), and its private key (PEM, PKCS #8). */
+    /** The client certificate (PEM), and its private key (PEM, not encrypted). */
     public ClientBuilder certificate(@Nullable Path certificate, @Nullable Path key) {
         return set(Setting.CERTIFICATE, certificate).set(Setting.KEY, key);
     }

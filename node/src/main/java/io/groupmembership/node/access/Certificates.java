@@ -1,12 +1,11 @@
 package io.groupmembership.node.access;
 
+import io.groupmembership.protocol.tls.DistinguishedName;
 import java.security.cert.X509Certificate;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
 /** Reads the caller from a certificate that TLS has verified: CN is the user and each O a group, as in Kubernetes. */
@@ -19,31 +18,20 @@ public final class Certificates {
     }
 
     static Authentication caller(String subject) {
-        Optional<String> user = Optional.empty();
-        Set<String> groups = new HashSet<>();
         try {
-            for (Rdn rdn : new LdapName(subject).getRdns()) {
-                if (rdn.size() != 1) {
-                    return new Authentication.Refused("the certificate's subject has a part with several values");
-                }
-                if (!(rdn.getValue() instanceof String text)) {
-                    continue;
-                }
-                if (rdn.getType().equalsIgnoreCase("CN")) {
-                    if (user.isPresent()) {
-                        return new Authentication.Refused("the certificate has two common names");
-                    }
-                    user = Optional.of(text);
-                } else if (rdn.getType().equalsIgnoreCase("O")) {
-                    groups.add(text);
-                }
+            // Go, and so cert-manager, puts all organizations into one part, but never a name and an organization
+            if (new LdapName(subject)
+                    .getRdns().stream().anyMatch(part -> part.toAttributes().size() > 1)) {
+                return new Authentication.Refused("the certificate's subject has a part with several kinds of values");
             }
         } catch (InvalidNameException e) {
             return new Authentication.Refused("the certificate's subject can't be read");
         }
-        return user.filter(name -> !name.isBlank())
-                .<Authentication>map(name -> new Authentication.Known(
-                        new Caller(Caller.Proof.CERTIFICATE, name, "", groups, Optional.empty())))
-                .orElseGet(() -> new Authentication.Refused("the certificate has no common name"));
+        DistinguishedName name = DistinguishedName.of(new X500Principal(subject));
+        return name.commonName()
+                .filter(user -> !user.isBlank())
+                .<Authentication>map(user -> new Authentication.Known(new Caller(
+                        Caller.Proof.CERTIFICATE, user, "", Set.copyOf(name.organizations()), Optional.empty())))
+                .orElseGet(() -> new Authentication.Refused("the certificate needs exactly one common name (CN)"));
     }
 }

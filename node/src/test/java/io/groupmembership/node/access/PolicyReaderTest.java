@@ -187,6 +187,8 @@ class PolicyReaderTest {
         assertThat(Certificates.caller("CN=ops,O=one,O=two"))
                 .isEqualTo(new Authentication.Known(
                         new Caller(Caller.Proof.CERTIFICATE, "ops", "", Set.of("one", "two"), Optional.empty())));
+        assertThat(Certificates.caller("CN=ops,O=one+O=two")).isEqualTo(Certificates.caller("CN=ops,O=one,O=two"));
+        assertThat(Certificates.caller("CN=a+CN=b")).isInstanceOf(Authentication.Refused.class);
         assertThat(Certificates.caller("O=one")).isInstanceOf(Authentication.Refused.class);
         assertThat(Certificates.caller("CN=a,CN=b")).isInstanceOf(Authentication.Refused.class);
         assertThat(Certificates.caller("CN=a+O=groupmembership.io:admins")).isInstanceOf(Authentication.Refused.class);

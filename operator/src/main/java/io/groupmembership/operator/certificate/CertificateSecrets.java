@@ -132,7 +132,7 @@ record CertificateSecrets(String authorityName, String servingName) {
         }
     }
 
-    private static String text(Secret secret, String key) throws GeneralSecurityException {
+    static String text(Secret secret, String key) throws GeneralSecurityException {
         @Nullable String value = secret.getData() == null ? null : secret.getData().get(key);
         try {
             return value == null ? "" : new String(Base64.getDecoder().decode(value), StandardCharsets.US_ASCII);

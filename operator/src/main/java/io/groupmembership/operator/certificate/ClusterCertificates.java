@@ -8,6 +8,7 @@ import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.CertificateRotation.Trust;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ public final class ClusterCertificates {
     static final String BUNDLE = "groupmembership-ca.";
 
     private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration AFTER_A_FAULT = Duration.ofSeconds(5);
 
     private final OwnedSecrets secrets;
     private final CertificateSecrets nodeSecrets;
@@ -107,24 +109,42 @@ public final class ClusterCertificates {
     /**
      * The credentials with which the operator calls the nodes.
      *
+     * @param chain its certificate, and any intermediate certificates
      * @param bundle the CAs that signed the nodes' certificates
      */
-    public record Credentials(KeyedCertificate own, List<X509Certificate> bundle) {
-        public Credentials {
-            bundle = List.copyOf(bundle);
+    public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> bundle) {
+        @Override
+        public String toString() {
+            return "Credentials[" + chain.getFirst().getSubjectX500Principal() + "]";
         }
     }
 
     /**
+     * @param credentials empty until the certificates are issued
+     * @param fault what is wrong with the user's own Secrets
+     * @param again when to reconcile again, after a minute at most
+     */
+    public record Outcome(Optional<Credentials> credentials, Optional<String> fault, Duration again) {}
+
+    /**
      * Takes the steps that are due.
      *
-     * @return when to call this again, after a minute at most
+     * @param hosts the names at which nodes are called
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server can't be reached
      */
-    public Duration reconcile(Security security) {
-        if (security.nodeSecretName() != null) {
-            publishOthers(security);
-            return LONGEST;
+    public Outcome reconcile(Security security, List<String> hosts) {
+        if (security.nodeSecretName() != null && security.operatorSecretName() != null) {
+            UserCertificates theirs = UserCertificates.read(
+                    named("nodeSecretName", security.nodeSecretName()),
+                    named("operatorSecretName", security.operatorSecretName()),
+                    hosts,
+                    security.accessOrDefault() == Security.Access.KUBERNETES,
+                    clock.instant());
+            if (!theirs.bundle().isEmpty()) {
+                published.read(namespaces.get()).publish(theirs.bundle());
+            }
+            return new Outcome(
+                    theirs.credentials(), theirs.fault(), theirs.fault().isPresent() ? AFTER_A_FAULT : LONGEST);
         }
         if (!security.certificateNames().equals(certificateNames)) {
             certificateNames = security.certificateNames();
@@ -132,14 +152,11 @@ public final class ClusterCertificates {
         }
         Duration again = rotation.reconcile();
         clients.forEach(this::issue);
-        return again;
+        return new Outcome(credentials(), Optional.empty(), again);
     }
 
-    private void publishOthers(Security security) {
-        read(nodeSecrets(security))
-                .map(Serving::bundle)
-                .filter(bundle -> !bundle.isEmpty())
-                .ifPresent(bundle -> published.read(namespaces.get()).publish(bundle));
+    private UserCertificates.Named named(String field, String secret) {
+        return new UserCertificates.Named(field, secret, secrets.secret(secret));
     }
 
     /** A client of the nodes, and the Secret with its certificate. */
@@ -179,29 +196,17 @@ public final class ClusterCertificates {
         return nodes.issuedBy(newest) && (old || !client.get().issuedBy(newest));
     }
 
-    /** Empty until the certificates are issued. */
-    public Optional<Credentials> credentials(Security security) {
-        Optional<Serving> own = read(operatorSecrets(security));
-        return read(nodeSecrets(security))
+    private Optional<Credentials> credentials() {
+        Optional<KeyedCertificate> own = read(operatorSecrets).map(Serving::certificate);
+        return read(nodeSecrets)
                 .map(Serving::bundle)
                 .filter(bundle -> !bundle.isEmpty())
-                .flatMap(bundle -> own.map(serving -> new Credentials(serving.certificate(), bundle)));
+                .flatMap(
+                        bundle -> own.map(keyed -> new Credentials(keyed.key(), List.of(keyed.certificate()), bundle)));
     }
 
     private Optional<Serving> read(CertificateSecrets names) {
         return names.serving(secrets.secret(names.servingName())).found();
-    }
-
-    private CertificateSecrets nodeSecrets(Security security) {
-        return security.nodeSecretName() == null
-                ? nodeSecrets
-                : new CertificateSecrets(nodeSecrets.authorityName(), security.nodeSecretName());
-    }
-
-    private CertificateSecrets operatorSecrets(Security security) {
-        return security.operatorSecretName() == null
-                ? operatorSecrets
-                : new CertificateSecrets(operatorSecrets.authorityName(), security.operatorSecretName());
     }
 
     /** The places with trusted CAs: next to the nodes' certificate, and in the members' namespaces. */

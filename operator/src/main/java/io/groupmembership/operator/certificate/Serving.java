@@ -34,7 +34,7 @@ record Serving(KeyedCertificate certificate, List<X509Certificate> bundle) {
         X509Certificate leaf = certificate.certificate();
         return !now.isBefore(leaf.getNotBefore().toInstant())
                 && now.isBefore(leaf.getNotAfter().toInstant())
-                && hosts().containsAll(holder.dnsNames())
+                && hosts(leaf).containsAll(holder.dnsNames())
                 && trusted.stream().anyMatch(authority -> isValid(authority, now) && issuedBy(authority));
     }
 
@@ -45,12 +45,12 @@ record Serving(KeyedCertificate certificate, List<X509Certificate> bundle) {
 
     /** Whether the certificate has all names and aliases of its holder, and no others. */
     boolean hasHostsOf(CertificateTerms.Holder holder) {
-        return hosts().equals(Set.copyOf(holder.hosts()));
+        return hosts(certificate.certificate()).equals(Set.copyOf(holder.hosts()));
     }
 
-    private Set<String> hosts() {
+    static Set<String> hosts(X509Certificate certificate) {
         try {
-            Collection<List<?>> names = certificate.certificate().getSubjectAlternativeNames();
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return names == null
                     ? Set.of()
                     : names.stream().map(name -> String.valueOf(name.get(1))).collect(Collectors.toSet());

@@ -5,8 +5,11 @@ import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.cluster.PeerId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The names of a cluster's objects, its nodes and their addresses. */
 record ClusterNames(String namespace, String name) {
@@ -84,6 +87,14 @@ record ClusterNames(String namespace, String name) {
 
     String host(String nodeId) {
         return nodeId + "." + nodesService() + "." + namespace + ".svc";
+    }
+
+    /** The names at which members call the Service, and at which so many nodes call each other. */
+    List<String> hosts(int nodes) {
+        return Stream.concat(
+                        Stream.of(clientService() + "." + namespace + ".svc"),
+                        IntStream.range(0, nodes).mapToObj(ordinal -> host(nodeId(ordinal))))
+                .toList();
     }
 
     /** A node as a peer of the Raft group. */

@@ -56,10 +56,12 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private static final String STEP_FAILED = "StepFailed";
     private static final String REFUSED = "KubernetesRefused";
     private static final String LOOK_FAILED = "LookFailed";
+    private static final String BAD_CERTIFICATE = "BadCertificate";
     private static final String PAUSED = "Paused";
 
     /** The reasons for waiting that are worth an event. */
-    private static final Set<String> WARNINGS = Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, LOOK_FAILED);
+    private static final Set<String> WARNINGS =
+            Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, LOOK_FAILED, BAD_CERTIFICATE);
 
     private final Platform platform;
     private final ClusterObserver observer;
@@ -125,6 +127,11 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         ClusterStep step = ClusterPlan.next(sight.observation());
         if (step instanceof ClusterStep.Done) {
             step = HeartbeatCheck.of(cluster, sight);
+        }
+        Optional<String> fault = connections.fault(cluster);
+        if (fault.isPresent()) {
+            // a node that is started or restarted now would not come back
+            step = new ClusterStep.Wait(BAD_CERTIFICATE, fault.get());
         }
         if (nameTaken.isPresent()) {
             // as in a pause, the certificates and the groups go on

@@ -63,8 +63,14 @@ public final class NodeConnections {
                 _ -> cluster.getSpec().securityOrDefault().usesTls()
                         ? tls(uid, key, owned)
                         : new Plain(uid, NodeHttp.plain()));
-        connection.lookAfter(cluster.getSpec().securityOrDefault());
+        connection.lookAfter(new Wanted(
+                cluster.getSpec().securityOrDefault(), cluster.getSpec().replicasOrDefault()));
         return connection.http();
+    }
+
+    /** What was wrong with the user's own certificates when they were last read. */
+    Optional<String> fault(GroupMembershipCluster cluster) {
+        return Optional.ofNullable(connections.get(ClusterKey.of(cluster))).flatMap(Connection::fault);
     }
 
     private Connection tls(String uid, ClusterKey key, ObjectMeta owned) {
@@ -105,13 +111,19 @@ public final class NodeConnections {
         Optional.ofNullable(connections.remove(cluster)).map(Connection::http).ifPresent(NodeHttp::close);
     }
 
+    private record Wanted(Security security, int nodes) {}
+
     private sealed interface Connection {
         /** The UID of the cluster, because another one may get its name later. */
         String uid();
 
         NodeHttp http();
 
-        default void lookAfter(Security security) {}
+        default void lookAfter(Wanted wanted) {}
+
+        default Optional<String> fault() {
+            return Optional.empty();
+        }
 
         default void publishToNewNamespaces() {}
     }
@@ -124,7 +136,8 @@ public final class NodeConnections {
         private final GivenTls tls;
         private final ClusterCertificates certificates;
         private final ClusterKey key;
-        private Optional<Security> security = Optional.empty();
+        private Optional<Wanted> last = Optional.empty();
+        private Optional<String> fault = Optional.empty();
         private Set<String> published = Set.of();
         private long dueNanos = System.nanoTime();
 
@@ -147,27 +160,33 @@ public final class NodeConnections {
         }
 
         @Override
-        public synchronized void lookAfter(Security wanted) {
-            if (security.filter(wanted::equals).isPresent() && System.nanoTime() - dueNanos < 0) {
+        public synchronized void lookAfter(Wanted wanted) {
+            if (last.filter(wanted::equals).isPresent() && System.nanoTime() - dueNanos < 0) {
                 return;
             }
             Set<String> namespaces = namespaces(key);
-            dueNanos = System.nanoTime() + certificates.reconcile(wanted).toNanos();
-            security = Optional.of(wanted);
+            ClusterCertificates.Outcome outcome = certificates.reconcile(
+                    wanted.security(), ClusterNames.of(key).hosts(wanted.nodes()));
+            dueNanos = System.nanoTime() + outcome.again().toNanos();
+            last = Optional.of(wanted);
             published = namespaces;
-            certificates
-                    .credentials(wanted)
-                    .ifPresent(found -> tls.use(found.own().key(), found.own().certificate(), found.bundle()));
+            fault = outcome.fault();
+            outcome.credentials().ifPresent(found -> tls.use(found.key(), found.chain(), found.bundle()));
+        }
+
+        @Override
+        public synchronized Optional<String> fault() {
+            return fault;
         }
 
         @Override
         public synchronized void publishToNewNamespaces() {
-            if (security.isEmpty() || published.containsAll(namespaces(key))) {
+            if (last.isEmpty() || published.containsAll(namespaces(key))) {
                 return;
             }
             dueNanos = System.nanoTime();
             try {
-                lookAfter(security.get());
+                lookAfter(last.get());
             } catch (KubernetesClientException e) {
                 LOG.warn("can't publish the CAs of {}: {}", key, e.getMessage());
             }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * TLS 1.3 with certificates that the caller provides, and may replace at any time; {@link ReloadingTls} reads them from
@@ -51,10 +52,21 @@ public final class GivenTls {
      * Sets the certificates from now on.
      *
      * @param key the key of this side's certificate
+     * @param chain this side's certificate, and any intermediate certificates
      * @param authorities the CAs to trust
      */
+    public void use(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+        given.use(authorities, new TlsMaterial.Identity(List.copyOf(chain), key));
+    }
+
+    /** The same for a certificate that one of the CAs has signed directly. */
     public void use(PrivateKey key, X509Certificate certificate, List<X509Certificate> authorities) {
-        given.use(authorities, new TlsMaterial.Identity(List.of(certificate), key));
+        use(key, List.of(certificate), authorities);
+    }
+
+    /** Decides as a handshake does whether these CAs vouch for a chain. */
+    public static X509TrustManager trusting(List<X509Certificate> authorities) throws GeneralSecurityException {
+        return TlsMaterial.trust(authorities);
     }
 
     /**

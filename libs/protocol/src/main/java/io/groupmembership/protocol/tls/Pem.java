@@ -1,10 +1,13 @@
 package io.groupmembership.protocol.tls;
 
 import java.io.ByteArrayInputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -17,12 +20,12 @@ import java.util.regex.Pattern;
 
 /** Reads the text form of certificates and keys (RFC 7468). */
 public final class Pem {
-    private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
-    private static final String KEY_END = "-----END PRIVATE KEY-----";
+    /** The headers of an encrypted key contain hyphens, so it does not match. */
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]*)-----END \\1PRIVATE KEY-----");
 
     private static final Pattern CERTIFICATE = Pattern.compile(
             "-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]*)-----END (?:X509 |TRUSTED )?CERTIFICATE-----");
-    private static final Pattern OTHER_KEY = Pattern.compile("-----(BEGIN [A-Z ]{1,20} PRIVATE KEY)-----");
 
     /** The first bytes of every certificate in DER, as ISO 8859-1. */
     private static final String DER_SEQUENCE = "0\u0082";
@@ -75,29 +78,51 @@ public final class Pem {
     }
 
     /**
-     * The first private key.
+     * The first private key, in PKCS #8, PKCS #1 (RSA) or SEC 1 (EC).
      *
      * @param algorithm as in the certificate that it belongs to: EC, RSA or another that the JDK has
-     * @throws GeneralSecurityException if there is no key in PKCS #8 or for this algorithm; the message shows no part
-     *     of the text
+     * @throws GeneralSecurityException if there is no such key for this algorithm; the message shows no part of the
+     *     text
      */
     public static PrivateKey key(String text, String algorithm) throws GeneralSecurityException {
-        int begin = text.indexOf(KEY_BEGIN);
-        int end = text.indexOf(KEY_END);
-        if (begin < 0 || end < begin) {
-            Matcher other = OTHER_KEY.matcher(text);
-            throw new GeneralSecurityException("has no private key in PKCS #8 (BEGIN PRIVATE KEY)"
-                    + (other.find()
-                            ? ", but one of another form (" + other.group(1)
-                                    + "): convert it: openssl pkey -in OLD -out NEW"
-                            : ""));
+        Matcher block = KEY.matcher(text);
+        if (!block.find()) {
+            throw new GeneralSecurityException(
+                    text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")
+                            ? "has an encrypted key: decrypt it: openssl pkey -in OLD -out NEW"
+                            : "has no private key in PEM (BEGIN PRIVATE KEY, RSA PRIVATE KEY or EC PRIVATE KEY)");
         }
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin + KEY_BEGIN.length(), end));
-            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            byte[] encoded = Base64.getMimeDecoder().decode(block.group(2));
+            byte[] pkcs8 = switch (block.group(1)) {
+                case "RSA " -> Pkcs8.ofRsa(encoded);
+                case "EC " -> Pkcs8.ofEc(encoded);
+                default -> encoded;
+            };
+            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+        } catch (GeneralSecurityException | IllegalArgumentException | BufferUnderflowException e) {
             // the cause's message could quote the key
             throw new GeneralSecurityException("has no private key of the certificate's algorithm, " + algorithm);
+        }
+    }
+
+    /** Whether the key belongs to the certificate. */
+    public static boolean isKeyOf(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+        String algorithm = certificate.getPublicKey().getAlgorithm();
+        Signature signature = Signature.getInstance(
+                switch (algorithm) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "RSA" -> "SHA256withRSA";
+                    default -> algorithm;
+                });
+        signature.initSign(key);
+        byte[] signed = signature.sign();
+        signature.initVerify(certificate.getPublicKey());
+        try {
+            return signature.verify(signed);
+        } catch (SignatureException e) {
+            // a key of another size
+            return false;
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param ca one or more CAs that may sign the other side's certificate
  * @param certificate this side's certificate chain, its own certificate first; without it this side is anonymous
- * @param key the certificate's private key, in PKCS #8
+ * @param key the certificate's private key, not encrypted
  */
 public record TlsFiles(Path ca, Optional<Path> certificate, Optional<Path> key) {
     /** @throws IllegalArgumentException if there is a certificate without a key, or a key without a certificate */

@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -97,30 +95,15 @@ record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identi
         } catch (GeneralSecurityException e) {
             throw new TlsException(certificateFile + ": " + e.getMessage(), e);
         }
-        PublicKey publicKey = chain.get(0).getPublicKey();
         try {
-            PrivateKey privateKey = Pem.key(key, publicKey.getAlgorithm());
-            if (!belong(publicKey, privateKey)) {
+            PrivateKey privateKey = Pem.key(key, chain.get(0).getPublicKey().getAlgorithm());
+            if (!Pem.isKeyOf(chain.get(0), privateKey)) {
                 throw new TlsException(keyFile + ": is not the key of " + certificateFile);
             }
             return new Identity(chain, privateKey);
         } catch (GeneralSecurityException e) {
             throw new TlsException(keyFile + ": " + e.getMessage(), e);
         }
-    }
-
-    private static boolean belong(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
-        String algorithm = publicKey.getAlgorithm();
-        Signature signature = Signature.getInstance(
-                switch (algorithm) {
-                    case "EC" -> "SHA256withECDSA";
-                    case "RSA" -> "SHA256withRSA";
-                    default -> algorithm;
-                });
-        signature.initSign(privateKey);
-        byte[] signed = signature.sign();
-        signature.initVerify(publicKey);
-        return signature.verify(signed);
     }
 
     private static String readFile(Path file) throws TlsException {

@@ -12,6 +12,10 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -77,13 +81,34 @@ class PemTest {
     }
 
     @Test
-    void aKeyOfAnotherFormIsNamedWithTheCommandThatConvertsIt() {
-        for (String form : new String[] {"EC", "RSA", "ENCRYPTED"}) {
-            String text = key.replace("PRIVATE KEY", form + " PRIVATE KEY");
+    void anEncryptedKeyIsNamedWithTheCommandThatDecryptsIt() {
+        String older = key.replace("PRIVATE KEY", "EC PRIVATE KEY")
+                .replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n");
+        for (String text : List.of(key.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"), older)) {
             assertThatThrownBy(() -> Pem.key(text, "EC"))
-                    .hasMessage("has no private key in PKCS #8 (BEGIN PRIVATE KEY), but one of another form (BEGIN "
-                            + form + " PRIVATE KEY): convert it: openssl pkey -in OLD -out NEW");
+                    .hasMessage("has an encrypted key: decrypt it: openssl pkey -in OLD -out NEW");
         }
-        assertThatThrownBy(() -> Pem.key(pem, "EC")).hasMessage("has no private key in PKCS #8 (BEGIN PRIVATE KEY)");
+        assertThatThrownBy(() -> Pem.key(pem, "EC")).hasMessageStartingWith("has no private key in PEM");
+    }
+
+    @Test
+    void aKeyThatIsCutOffOrHasTheWrongTitleIsRefused() throws GeneralSecurityException {
+        String sec1 = "303102010104" + "20" + "17".repeat(32) + "a00a06082a8648ce3d030107";
+        assertThat(Pem.key(block("EC", sec1), "EC").getAlgorithm()).isEqualTo("EC");
+
+        List<String> damaged = new ArrayList<>(List.of(block("RSA", sec1), key.replace("PRIVATE", "EC PRIVATE")));
+        for (int length = 0; length < sec1.length(); length += 2) {
+            damaged.add(block("EC", sec1.substring(0, length)));
+        }
+        for (String text : damaged) {
+            assertThatThrownBy(() -> Pem.key(text, "EC"))
+                    .hasMessage("has no private key of the certificate's algorithm, EC");
+        }
+    }
+
+    private static String block(String algorithm, String hex) {
+        String title = algorithm + " PRIVATE KEY-----\n";
+        return "-----BEGIN " + title
+                + Base64.getEncoder().encodeToString(HexFormat.of().parseHex(hex)) + "\n-----END " + title;
     }
 }

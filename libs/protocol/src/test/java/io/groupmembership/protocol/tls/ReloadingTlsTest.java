@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
+import io.groupmembership.testing.OpensslIssuer;
+import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +25,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ReloadingTlsTest {
     private static final Duration LIFE = Duration.ofDays(1);
@@ -75,6 +80,17 @@ class ReloadingTlsTest {
 
         // then
         assertThat(protocol).isEqualTo("TLSv1.3");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void certificatesOfAnotherIssuerWorkWithEachFormOfKey(KeyForm form) throws Exception {
+        OpensslIssuer issuer = OpensslIssuer.create(root);
+        Path files = issuer.issue("node", form, "/CN=node", "subjectAltName=DNS:localhost,IP:127.0.0.1");
+        SSLContext both = ReloadingTls.of(TlsFiles.in(files)).sslContext();
+
+        assertThat(talk(both, both, ReloadingTls.PROTOCOL)).isEqualTo("TLSv1.3");
     }
 
     @Test
@@ -205,7 +221,7 @@ class ReloadingTlsTest {
         write(serverFiles, ca.keyed().certificatePem(), node(ca));
         Files.writeString(
                 serverFiles.resolve("tls.key"), "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----");
-        assertRefused("tls.key: has no private key in PKCS #8");
+        assertRefused("tls.key: has no private key of the certificate's algorithm, EC");
 
         Files.writeString(serverFiles.resolve("tls.key"), node(ca).keyPem());
         assertRefused("tls.key: is not the key of");

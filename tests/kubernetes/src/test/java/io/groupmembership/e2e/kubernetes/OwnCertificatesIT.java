@@ -2,18 +2,27 @@ package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.groupmembership.certificates.Pem;
+import io.groupmembership.crds.Conditions;
+import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.testing.OpensslIssuer;
+import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster whose certificates somebody else makes, as cert-manager would: here it is {@code gm certs}. */
+/** A cluster whose certificates somebody else makes, as cert-manager would: here it is {@code gm certs}, or openssl. */
 @Tag("long")
 class OwnCertificatesIT {
     @TempDir
@@ -59,6 +68,68 @@ class OwnCertificatesIT {
             }
             namespace.awaitMembers("payments", 2);
         }
+    }
+
+    @Test
+    void theSampleWorksWithCertManagersDefaultsAndEachFaultOfASecretIsNamed() throws Exception {
+        OpensslIssuer issuer = OpensslIssuer.create(directory);
+        try (Namespace namespace = new Namespace("issued-certificates")) {
+            List<String> objects = List.of(Files.readString(Kubernetes.HOME.resolve("deploy/samples/cert-manager.yaml"))
+                    .replace(".default.svc", "." + namespace.name() + ".svc")
+                    .split("\n---\n"));
+            namespace.apply(objects.getLast().replace("replicas: 3", "replicas: 1"));
+            awaitFault(namespace, "Secret demo-nodes (spec.security.nodeSecretName): it does not exist");
+
+            apply(namespace, "demo-nodes", issue(issuer, objects.get(3)));
+            apply(namespace, "demo-operator", issuer.issue("wrong", KeyForm.RSA_PKCS8, "/CN=operator"));
+            awaitFault(
+                    namespace,
+                    "Secret demo-operator (spec.security.operatorSecretName): tls.crt lacks the organization (O)"
+                            + " groupmembership.io:admins");
+            namespace.await(
+                    "a warning", () -> namespace.kubectl("get", "events").contains("BadCertificate"));
+
+            apply(namespace, "demo-operator", issue(issuer, objects.get(4)));
+            namespace.awaitReady("demo", 1);
+            namespace.apply(Manifests.deployment("shop", "payments", 1));
+            namespace.awaitMembers("payments", 1);
+        }
+    }
+
+    /** Issues what a Certificate of cert-manager asks for. */
+    private static Path issue(OpensslIssuer issuer, String certificate) throws Exception {
+        JsonNode spec = new KubernetesSerialization()
+                .unmarshal(certificate, JsonNode.class)
+                .get("spec");
+        List<String> extensions = new ArrayList<>(List.of("extendedKeyUsage="
+                + spec.get("usages")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .filter(usage -> usage.endsWith(" auth"))
+                        .map(usage -> usage.replace(" auth", "Auth"))
+                        .collect(Collectors.joining(","))));
+        if (spec.has("dnsNames")) {
+            extensions.add("subjectAltName="
+                    + spec.get("dnsNames")
+                            .valueStream()
+                            .map(name -> "DNS:" + name.asText())
+                            .collect(Collectors.joining(",")));
+        }
+        return issuer.issue(
+                spec.get("secretName").asText(),
+                KeyForm.RSA_PKCS1,
+                "/O=" + spec.at("/subject/organizations/0").asText() + "/CN="
+                        + spec.get("commonName").asText(),
+                extensions.toArray(String[]::new));
+    }
+
+    private static void awaitFault(Namespace namespace, String fault) {
+        namespace.await(
+                fault,
+                () -> Conditions.find(
+                                namespace.cluster("demo").getStatus().conditions(), GroupMembershipClusterStatus.READY)
+                        .filter(ready -> ready.getMessage().startsWith(fault))
+                        .isPresent());
     }
 
     private static boolean serves(OutsideClient nodes, Path certificates) throws IOException, GeneralSecurityException {

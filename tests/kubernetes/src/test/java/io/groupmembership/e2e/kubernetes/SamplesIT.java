@@ -48,7 +48,8 @@ class SamplesIT {
         // a pod is refused without its account, which a dry run does not create
         namespace.apply("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: dashboard}\n");
 
-        assertAccepted(Files.readString(sample));
+        // cert-manager is not installed; OwnCertificatesIT issues what its objects ask for
+        assertAccepted(Files.readString(sample).replaceAll("(?s)apiVersion: cert-manager.io/.*?\n---\n", ""));
     }
 
     @Test

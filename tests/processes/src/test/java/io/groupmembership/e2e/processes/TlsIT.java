@@ -10,6 +10,8 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.SteadyRequests;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.OpensslIssuer;
+import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,9 +19,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,6 +106,52 @@ class TlsIT {
         assertThat(GmRun.of(own, Map.of(), check).out())
                 .contains("warning  the certificate of " + cluster.url("node-1") + " expires at", "gm certs renew")
                 .containsOnlyOnce("your certificate expires at");
+        cluster.end();
+    }
+
+    /** Each node has another form of key, and all chains have an intermediate CA. */
+    @Test
+    void nodesAgentsAndGmUseCertificatesAsOtherIssuersMakeThem(@TempDir Path own) throws Exception {
+        OpensslIssuer issuer = OpensslIssuer.create(own);
+        Path data = own.resolve("data");
+        CertificateSet set = new ClusterDirectory(data).tls().set();
+        ProcessCluster cluster = ProcessCluster.create(data);
+        Iterator<KeyForm> forms =
+                List.of(KeyForm.RSA_PKCS1, KeyForm.P521_SEC1, KeyForm.ED25519).iterator();
+        for (String nodeId : cluster.nodeIds()) {
+            Path files = issuer.issue(
+                    nodeId,
+                    forms.next(),
+                    "/O=" + CertificateRequest.NODES,
+                    "subjectAltName=DNS:localhost,IP:127.0.0.1");
+            Files.createDirectories(set.path());
+            Files.copy(files.resolve("ca.crt"), set.bundleFile(), StandardCopyOption.REPLACE_EXISTING);
+            Files.move(files, set.directory(nodeId));
+        }
+        Path admin = Files.move(
+                issuer.issue("admin", KeyForm.RSA_PKCS1, "/O=shop+O=" + CertificateRequest.ADMINISTRATORS + "/CN=ann"),
+                set.directory("admin"));
+        Map<String, String> environment = Map.of(
+                "GM_CA", admin.resolve("ca.crt").toString(),
+                "GM_CERTIFICATE", admin.resolve("tls.crt").toString(),
+                "GM_KEY", admin.resolve("tls.key").toString());
+
+        cluster.startAll();
+        AgentProcess agent = AgentProcess.join(own, environment, cluster.urls(), GROUP, "web-1");
+
+        assertThat(agent.incarnation()).isPositive();
+        for (String nodeId : cluster.nodeIds()) {
+            GmRun members = GmRun.of(
+                    own,
+                    environment,
+                    "members",
+                    GROUP,
+                    "--server",
+                    cluster.url(nodeId).toString());
+            assertThat(members.out()).as("%s", members).contains("web-1");
+        }
+        GmRun backup = GmRun.of(own, Map.of(), "backup", "copy", "--data", data.toString());
+        assertThat(backup.out()).as("at the admin port: %s", backup).contains("1 member");
         cluster.end();
     }
 

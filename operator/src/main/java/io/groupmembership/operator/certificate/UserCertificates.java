@@ -1,0 +1,138 @@
+package io.groupmembership.operator.certificate;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.groupmembership.certificates.CertificateRequest;
+import io.groupmembership.certificates.CertificateUsage;
+import io.groupmembership.operator.certificate.ClusterCertificates.Credentials;
+import io.groupmembership.protocol.tls.DistinguishedName;
+import io.groupmembership.protocol.tls.GivenTls;
+import io.groupmembership.protocol.tls.Pem;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The certificates that the user or an issuer such as cert-manager keeps in two Secrets. They are read as the nodes
+ * read them, and checked for all that would keep the nodes, their members and the operator from trusting each other.
+ *
+ * @param bundle the CAs in the nodes' Secret; empty if they are unreadable
+ * @param credentials of the operator; present if they can be read, even if there is a fault
+ * @param fault the first one, with the field and the Secret; it contains nothing secret
+ */
+record UserCertificates(List<X509Certificate> bundle, Optional<Credentials> credentials, Optional<String> fault) {
+    /** A Secret, and the field of {@code spec.security} that names it. */
+    record Named(String field, String name, Optional<Secret> secret) {}
+
+    /**
+     * @param hosts the names at which nodes are called
+     * @param identifiesCallers whether the nodes need a user name for the operator
+     */
+    static UserCertificates read(
+            Named nodes, Named operator, List<String> hosts, boolean identifiesCallers, Instant now) {
+        List<X509Certificate> bundle = List.of();
+        Optional<Credentials> credentials = Optional.empty();
+        try {
+            bundle = certificates(nodes, "ca.crt");
+            Credentials own = credentials(operator, bundle);
+            credentials = Optional.of(own);
+            Credentials served = credentials(nodes, bundle);
+            check(nodes, served, CertificateRequest.NODES, Set.of(CertificateUsage.values()), now);
+            checkHosts(nodes, served.chain().getFirst(), hosts);
+            check(operator, own, CertificateRequest.ADMINISTRATORS, Set.of(CertificateUsage.CLIENT), now);
+            if (identifiesCallers
+                    && DistinguishedName.ofSubject(own.chain().getFirst())
+                            .commonName()
+                            .isEmpty()) {
+                throw new Fault(operator, "tls.crt needs exactly one common name (CN)");
+            }
+            return new UserCertificates(bundle, credentials, Optional.empty());
+        } catch (Fault fault) {
+            return new UserCertificates(bundle, credentials, Optional.ofNullable(fault.getMessage()));
+        }
+    }
+
+    private static List<X509Certificate> certificates(Named named, String file) throws Fault {
+        try {
+            return Pem.certificates(text(named, file));
+        } catch (GeneralSecurityException e) {
+            throw new Fault(named, file + " " + e.getMessage());
+        }
+    }
+
+    private static Credentials credentials(Named named, List<X509Certificate> bundle) throws Fault {
+        List<X509Certificate> chain = certificates(named, "tls.crt");
+        try {
+            PrivateKey key = Pem.key(
+                    text(named, "tls.key"), chain.getFirst().getPublicKey().getAlgorithm());
+            if (!Pem.isKeyOf(chain.getFirst(), key)) {
+                throw new Fault(named, "tls.key is not the key of the first certificate in tls.crt");
+            }
+            return new Credentials(key, chain, bundle);
+        } catch (GeneralSecurityException e) {
+            throw new Fault(named, "tls.key " + e.getMessage());
+        }
+    }
+
+    private static String text(Named named, String file) throws Fault, GeneralSecurityException {
+        String text =
+                CertificateSecrets.text(named.secret().orElseThrow(() -> new Fault(named, "it does not exist")), file);
+        if (text.isEmpty()) {
+            throw new Fault(named, file + " is missing or empty");
+        }
+        return text;
+    }
+
+    private static void check(
+            Named named, Credentials credentials, String group, Set<CertificateUsage> usages, Instant now)
+            throws Fault {
+        X509Certificate leaf = credentials.chain().getFirst();
+        if (now.isAfter(leaf.getNotAfter().toInstant())) {
+            throw new Fault(named, "tls.crt expired at " + leaf.getNotAfter().toInstant());
+        }
+        if (now.isBefore(leaf.getNotBefore().toInstant())) {
+            throw new Fault(
+                    named, "tls.crt is not valid before " + leaf.getNotBefore().toInstant());
+        }
+        if (!DistinguishedName.ofSubject(leaf).organizations().contains(group)) {
+            throw new Fault(named, "tls.crt lacks the organization (O) " + group);
+        }
+        try {
+            for (CertificateUsage usage : CertificateUsage.values()) {
+                if (usages.contains(usage) && !usage.isAllowedBy(leaf)) {
+                    throw new Fault(
+                            named, "tls.crt lacks the usage " + usage.name().toLowerCase(Locale.ROOT) + " auth");
+                }
+            }
+            GivenTls.trusting(credentials.bundle())
+                    .checkClientTrusted(credentials.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+        } catch (GeneralSecurityException e) {
+            throw new Fault(
+                    named,
+                    "the CAs in the nodes' ca.crt do not accept tls.crt: use one CA for both Secrets, and put"
+                            + " intermediate certificates into tls.crt (" + e.getMessage() + ")");
+        }
+    }
+
+    private static void checkHosts(Named named, X509Certificate leaf, List<String> hosts) throws Fault {
+        Set<String> names = Serving.hosts(leaf).stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        for (String host : hosts) {
+            if (!names.contains(host) && !names.contains("*" + host.substring(host.indexOf('.')))) {
+                throw new Fault(named, "tls.crt lacks the name " + host);
+            }
+        }
+    }
+
+    private static final class Fault extends Exception {
+        Fault(Named named, String what) {
+            super("Secret " + named.name() + " (spec.security." + named.field() + "): " + what);
+        }
+    }
+}
