@@ -10,6 +10,7 @@ import io.groupmembership.protocol.backup.BackupHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -72,11 +73,49 @@ final class BackupDownload extends BackupSource {
                 }
                 continue;
             }
-            try (InputStream body = connection.getInputStream()) {
+            try (InputStream body = new Arriving(node, connection.getInputStream())) {
                 return reader.read(body);
             }
         }
         throw why == null ? new CliFailure(ExitCode.USAGE, "no node to ask") : why;
+    }
+
+    /** Tells a broken connection from a file that can't be written. */
+    private static final class Arriving extends InputStream {
+        private final URI node;
+        private final InputStream body;
+        private long receivedBytes;
+
+        Arriving(URI node, InputStream body) {
+            this.node = node;
+            this.body = body;
+        }
+
+        @Override
+        public int read() {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) {
+            try {
+                int count = body.read(bytes, offset, length);
+                receivedBytes += Math.max(count, 0);
+                return count;
+            } catch (IOException e) {
+                String what = e instanceof SocketTimeoutException ? " was silent for longer than --timeout" : " broke";
+                throw new CliFailure(
+                        ExitCode.UNAVAILABLE,
+                        "the connection to " + node + what + " after " + receivedBytes
+                                + " bytes of the backup: run the command again");
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            body.close();
+        }
     }
 
     private CliFailure noAnswer(URI node, boolean reached, IOException e) {

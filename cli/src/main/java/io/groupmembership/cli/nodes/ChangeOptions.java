@@ -3,8 +3,6 @@ package io.groupmembership.cli.nodes;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.TlsOptions;
-import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.cli.local.LocalChange;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
@@ -12,13 +10,11 @@ import io.groupmembership.cli.show.OutputOption.OutputFormat;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Names;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,21 +23,8 @@ final class ChangeOptions {
     @Parameters(paramLabel = "NODE", description = "The node's id, such as node-4.")
     private String nodeId = "";
 
-    @Option(
-            names = "--admin",
-            paramLabel = "HOST:PORT",
-            description = "The admin port of any node of the cluster; can be repeated."
-                    + " Default: the cluster that gm up runs here.")
-    private List<String> admin = new ArrayList<>();
-
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of gm up (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
-    private Optional<Path> data = Optional.empty();
-
-    @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
-    private final TlsOptions tls = new TlsOptions();
+    @Mixin
+    private final AdminOptions machines = new AdminOptions();
 
     @Option(
             names = "--timeout",
@@ -68,11 +51,8 @@ final class ChangeOptions {
             throw new CliFailure(ExitCode.USAGE, "NODE '" + nodeId + "' " + phrase);
         });
         Optional<HostPort> address = at.map(text -> address("--at", text));
+        List<String> admin = machines.addresses();
         if (!admin.isEmpty()) {
-            if (data.isPresent()) {
-                throw new CliFailure(
-                        ExitCode.USAGE, "--admin and --data name different clusters: use only one of them");
-            }
             if (change == ChangePlan.Change.ADD && at.isEmpty()) {
                 throw new CliFailure(
                         ExitCode.USAGE,
@@ -81,13 +61,11 @@ final class ChangeOptions {
             }
             List<HostPort> nodes =
                     admin.stream().map(text -> address("--admin", text)).toList();
-            AdminApi api = new AdminApi(tls.connector(invocation, Optional.empty()));
+            AdminApi api = new AdminApi(machines.connector(invocation));
             return run(invocation, api, change, new NodeLocation.Elsewhere(nodes), address);
         }
-        ClusterDirectory directory = new ClusterDirectory(data.orElse(invocation.defaultDataDirectory()));
-        try (LocalChange local = LocalChange.begin(directory)) {
-            AdminApi api =
-                    new AdminApi(tls.connector(invocation, directory.tls().administrator()));
+        try (LocalChange local = LocalChange.begin(machines.directory(invocation))) {
+            AdminApi api = new AdminApi(machines.connector(invocation));
             return run(
                     invocation,
                     api,

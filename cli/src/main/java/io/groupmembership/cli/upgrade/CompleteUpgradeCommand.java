@@ -7,10 +7,9 @@ import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.http.ServerList;
-import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.kubernetes.AdminPort;
-import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.cli.local.LocalChange;
+import io.groupmembership.cli.nodes.AdminOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -19,14 +18,11 @@ import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.CompletedUpgrade;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,18 +41,8 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Option(
-            names = "--admin",
-            paramLabel = "HOST:PORT",
-            description = "The admin port of any node of the cluster; can be repeated."
-                    + " Default: the cluster that gm up runs here.")
-    private List<String> admin = new ArrayList<>();
-
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of gm up (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
-    private Optional<Path> data = Optional.empty();
+    @Mixin
+    private final AdminOptions machines = new AdminOptions();
 
     @Option(
             names = "--kubernetes",
@@ -67,9 +53,6 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
 
     @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
     private Optional<String> context = Optional.empty();
-
-    @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
-    private final TlsOptions tls = new TlsOptions();
 
     @Option(
             names = "--timeout",
@@ -98,14 +81,12 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
     }
 
     private CompletedUpgrade complete() throws IOException {
-        boolean here = !admin.isEmpty() || data.isPresent() || tls.isGiven();
+        boolean here = machines.isGiven();
         if (here && (kubernetes.isPresent() || context.isPresent())) {
             throw new CliFailure(
                     ExitCode.USAGE, "--kubernetes: finds the nodes by itself: omit --admin, --data and TLS options");
         }
-        if (!admin.isEmpty() && data.isPresent()) {
-            throw new CliFailure(ExitCode.USAGE, "--admin and --data name different clusters: use only one of them");
-        }
+        List<String> admin = machines.addresses();
         Optional<String> cluster = here ? Optional.empty() : kubernetes.or(() -> invocation.variable("GM_KUBERNETES"));
         if (cluster.isPresent()) {
             try (AdminPort port = AdminPort.ofAnyNode(invocation, cluster.get(), context)) {
@@ -116,12 +97,11 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.USAGE, "--kubernetes: is required with --context");
         }
         if (!admin.isEmpty()) {
-            Connector connector = tls.connector(invocation, Optional.empty());
+            Connector connector = machines.connector(invocation);
             return send(connector, ServerList.parse("--admin", String.join(",", admin), connector));
         }
-        ClusterDirectory directory = new ClusterDirectory(data.orElse(invocation.defaultDataDirectory()));
-        try (LocalChange local = LocalChange.begin(directory)) {
-            Connector connector = tls.connector(invocation, directory.tls().administrator());
+        try (LocalChange local = LocalChange.begin(machines.directory(invocation))) {
+            Connector connector = machines.connector(invocation);
             return send(connector, local.admins().stream().map(connector::url).toList());
         }
     }

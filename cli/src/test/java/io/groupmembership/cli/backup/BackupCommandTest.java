@@ -104,6 +104,24 @@ final class BackupCommandTest {
     }
 
     @Test
+    void aConnectionThatBreaksIsNamedAndLeavesNoFile() {
+        try (CannedServer node = new CannedServer(exchange -> {
+            exchange.sendResponseHeaders(200, BACKUP.length());
+            exchange.getResponseBody().write(BACKUP.getBytes(StandardCharsets.UTF_8), 0, 40);
+            exchange.getResponseBody().flush();
+            throw new IOException("the node ends");
+        })) {
+            GmRun run = backup(node, directory + "/file");
+
+            assertThat(run.err())
+                    .contains(
+                            "the connection to " + node.url() + " broke after 40 bytes of the backup: run the command");
+            assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    @Test
     void jsonDescribesTheBackupAndNeverGetsIntoIt() {
         try (CannedServer node = node()) {
             GmRun piped = backup(node, "-", "-o", "json");

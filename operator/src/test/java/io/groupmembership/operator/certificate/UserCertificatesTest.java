@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,14 +86,17 @@ class UserCertificatesTest {
                 .contains(OF_NODES + "it does not exist");
         assertThat(fault(new SecretBuilder(nodes).removeFromData("ca.crt").build(), operator))
                 .isEqualTo(OF_NODES + "ca.crt is missing or empty");
-        assertThat(fault(nodes, withKey(operator, operator.getData().get("tls.crt"))))
+        assertThat(fault(nodes, withKey(operator, "tls.crt")))
                 .startsWith(OF_OPERATOR + "tls.key has no private key in PEM");
-        assertThat(fault(withKey(nodes, operator.getData().get("tls.key")), operator))
+        assertThat(fault(withKey(nodes, "tls.key"), operator))
                 .isEqualTo(OF_NODES + "tls.key is not the key of the first certificate in tls.crt");
     }
 
-    private static Secret withKey(Secret secret, String key) {
-        return new SecretBuilder(secret).addToData("tls.key", key).build();
+    /** Replaces the key by a file of the operator's Secret. */
+    private static Secret withKey(Secret secret, String file) {
+        return new SecretBuilder(secret)
+                .addToData("tls.key", Objects.requireNonNull(operator.getData().get(file)))
+                .build();
     }
 
     @Test

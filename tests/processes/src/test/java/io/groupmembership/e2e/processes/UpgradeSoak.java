@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A cluster of each earlier release is upgraded node by node, and rolled back, while members live and clients write.
@@ -238,13 +240,15 @@ class UpgradeSoak {
         assertThat(alone.newViolations()).isEmpty();
     }
 
-    @Test
-    void aFullClusterOfTheThirdReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+    @ParameterizedTest
+    @ValueSource(doubles = {0.1, 1})
+    void aClusterOfTheThirdReleaseGoesForwardAndBackWhileLeadAndShardsMove(double share) throws Exception {
         // given
-        Path state = directory.resolve("third");
-        ProcessCluster released = startAged(THIRD, state, 1);
+        Path state = directory.resolve("third-" + share);
+        ProcessCluster released = startAged(THIRD, state, share);
         ProcessCluster held = today(state, "-Dgm.max-format-level=7");
-        assertStatus(507, node -> node.putBytes(KEY + "-more", new byte[1024]));
+        int oneMoreKey = share == 1 ? 507 : 201;
+        assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-before", new byte[1024], "Idempotency-Key", "before"));
         Candidates mixed = candidates("mixed", released);
         mixed.join(THIRD, "old", Readers.ALL);
         mixed.join(Home.PATH, "current", Readers.ALL);
@@ -269,7 +273,7 @@ class UpgradeSoak {
         joins.assertAllThereOnce(0);
         assertThat(Group.incarnations(mixed.group().view())).isEqualTo(before);
         assertFormatLevel(7);
-        assertStatus(507, node -> node.putBytes(KEY + "-more", new byte[1024]));
+        assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-after", new byte[1024], "Idempotency-Key", "after"));
     }
 
     @Test
@@ -336,7 +340,7 @@ class UpgradeSoak {
                 launch(ProcessCluster.ofRelease(release, state)).startAll();
         // first, so that it can be written again in a full store
         assertStatus(201, node -> node.putText(KEY, UUID.randomUUID().toString(), "Idempotency-Key", "first"));
-        System.out.println("aged: " + aged.age(1).fill(share));
+        System.out.println("aged: " + aged.age(share < NEARLY_FULL ? share : 1).fill(share));
         return released;
     }
 
@@ -423,6 +427,7 @@ class UpgradeSoak {
         parts.add(strain);
         int transfers = strain.transfers();
         boolean outrun = false;
+        long startingNanos = 0;
         while (!from.runningNodeIds().isEmpty()) {
             String leader = leadByThisRelease();
             String nodeId = from.runningNodeIds().size() == 1 ? from.otherThan() : from.otherThan(leader);
@@ -433,9 +438,11 @@ class UpgradeSoak {
                 outrun(upgraded());
                 outrun = true;
             }
+            long startNanos = System.nanoTime();
             to.start(nodeId);
             try {
                 awaitReady(to.api(nodeId), nodeId);
+                startingNanos += System.nanoTime() - startNanos;
             } catch (ConditionTimeoutException e) {
                 for (NodeApi node : all.apis()) {
                     System.out.println(node.base() + ": " + node.get("/v1/raft").text());
@@ -451,7 +458,9 @@ class UpgradeSoak {
             onEachMix.run();
         }
         aged.assertAllThere();
-        System.out.println(strain.lastWords());
+        System.out.printf(
+                "the nodes took %.1f s together from their start until ready; %s%n",
+                startingNanos / 1e9, strain.lastWords());
         strain.assertMemorySufficed();
         assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
     }
