@@ -196,7 +196,7 @@ public final class BackupCommand implements Callable<Integer> {
             return new BackupDownload(connector, ServerList.parse(option, given.get(), connector), timeout);
         }
         Optional<KubernetesCluster> remote =
-                data.isPresent() ? Optional.empty() : kubernetes.cluster(invocation, "groupmembership-backup");
+                data.isPresent() ? Optional.empty() : kubernetes.clusterToBackUp(invocation);
         if (remote.isPresent()) {
             return new BackupDownload(
                     remote.get().connector(), List.of(remote.get().server()), timeout);

@@ -37,7 +37,8 @@ public record KubernetesCluster(
     }
 
     /** @param role the ClusterRole to suggest if the account is missing */
-    static KubernetesCluster find(Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role) {
+    static KubernetesCluster find(
+            Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role, Duration betweenProbes) {
         String[] found = get(
                         kubectl,
                         "groupmembershipcluster/" + wanted.name(),
@@ -63,7 +64,7 @@ public record KubernetesCluster(
                 open ? Optional.empty() : account.map(name -> new ServiceAccountToken(kubectl, name, namespace));
         String serverName = wanted.name() + "." + namespace + ".svc";
         Connector anybody = new Connector(files, Optional.of(serverName), Optional.empty());
-        int port = new PortForward(kubectl, namespace, wanted.name(), NodePorts.DEFAULT_BASE)
+        int port = new PortForward(kubectl, namespace, wanted.name(), NodePorts.DEFAULT_BASE, betweenProbes)
                 .open(forwarded -> ApiClient.once(anybody, server(tls, forwarded), ALIVE, ANSWER_LIMIT)
                         .isPresent());
         return new KubernetesCluster(server(tls, port), serverName, files, token);

@@ -4,6 +4,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.protocol.Names;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -33,11 +34,15 @@ public final class KubernetesOptions {
 
     /** The cluster to ask; empty if it is not on Kubernetes. */
     public Optional<KubernetesCluster> cluster(Invocation invocation) {
-        return cluster(invocation, "view");
+        return cluster(invocation, "view", PortForward.BETWEEN_PROBES);
     }
 
-    /** @param role the ClusterRole that the command needs */
-    public Optional<KubernetesCluster> cluster(Invocation invocation, String role) {
+    /** The same for one download of a backup. */
+    public Optional<KubernetesCluster> clusterToBackUp(Invocation invocation) {
+        return cluster(invocation, "groupmembership-backup", PortForward.NO_PROBES);
+    }
+
+    private Optional<KubernetesCluster> cluster(Invocation invocation, String role, Duration betweenProbes) {
         Optional<String> named = cluster.or(() -> invocation.variable("GM_KUBERNETES"));
         if (named.isEmpty() && isGiven()) {
             throw new CliFailure(
@@ -50,7 +55,8 @@ public final class KubernetesOptions {
                 serviceAccount
                         .or(() -> invocation.variable("GM_SERVICE_ACCOUNT"))
                         .map(account -> ObjectName.parse("--service-account", account)),
-                role));
+                role,
+                betweenProbes));
     }
 
     /**

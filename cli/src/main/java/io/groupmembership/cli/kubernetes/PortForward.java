@@ -12,7 +12,8 @@ import java.util.function.IntPredicate;
  * and ends after the first connection that fails. Then it is started again on the same port, and chooses again.
  *
  * <p>kubectl does not notice a connection that dies silently, or a pod that hangs. So the port is probed, and kubectl is
- * replaced after two probes in a row without an answer.
+ * replaced after two probes in a row without an answer. All connections share one tunnel, so probes also go unanswered
+ * while another connection is read slowly.
  */
 final class PortForward {
     /** For a pod that answers. */
@@ -23,7 +24,11 @@ final class PortForward {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(10);
+    static final Duration BETWEEN_PROBES = Duration.ofSeconds(10);
+
+    /** For one long transfer, which a new kubectl would cut off. It needs a limit of its own for silence. */
+    static final Duration NO_PROBES = Duration.ofNanos(Long.MAX_VALUE);
+
     private static final int MISSES = 2;
 
     private final Kubectl kubectl;
@@ -31,10 +36,6 @@ final class PortForward {
     private final String target;
     private final int port;
     private final Duration betweenProbes;
-
-    PortForward(Kubectl kubectl, String namespace, String service, int port) {
-        this(kubectl, namespace, service, port, BETWEEN_PROBES);
-    }
 
     PortForward(Kubectl kubectl, String namespace, String service, int port, Duration betweenProbes) {
         this.betweenProbes = betweenProbes;

@@ -1,9 +1,11 @@
 package io.groupmembership.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.FakeKubectl;
 import io.groupmembership.cli.GmRun;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.backup.BackupFrame;
@@ -11,15 +13,20 @@ import io.groupmembership.protocol.backup.BackupHeader;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +125,35 @@ final class BackupCommandTest {
                             "the connection to " + node.url() + " broke after 40 bytes of the backup: run the command");
             assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    /** A slow download blocks the tunnel of kubectl, so probes would take it for dead, and replace it. */
+    @Test
+    @Tag("slow")
+    void onKubernetesThePortIsNotProbedDuringTheDownload() throws IOException {
+        AtomicInteger probes = new AtomicInteger();
+        try (CannedServer node = new CannedServer(exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/v1/backup")) {
+                await().during(Duration.ofSeconds(12))
+                        .atMost(Duration.ofSeconds(25))
+                        .until(() -> probes.get() == 1);
+            } else {
+                probes.incrementAndGet();
+            }
+            CannedServer.send(exchange, 200, "application/octet-stream", BACKUP);
+        })) {
+            Path kubectl = FakeKubectl.write(
+                    directory, """
+                    if [ "$1" = get ]; then printf 'shop plain open .'; exit; fi
+                    echo 'Forwarding from AUTHORITY -> 7700'
+                    exec sleep 40
+                    """.replace("AUTHORITY", URI.create(node.url()).getAuthority()));
+            Map<String, String> environment = Map.of("GM_KUBECTL", kubectl.toString(), "PATH", System.getenv("PATH"));
+
+            GmRun run = GmRun.of(environment, "", "backup", "-", "--kubernetes", "shop/demo");
+
+            assertThat(run.out()).as("%s", run).isEqualTo(BACKUP);
         }
     }
 
