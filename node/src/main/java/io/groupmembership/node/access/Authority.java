@@ -19,8 +19,13 @@ public interface Authority {
     /** The addresses of a pod with this uid; empty if they are unavailable. */
     CompletableFuture<Optional<Set<InetAddress>>> addressesOf(Pod pod);
 
-    /** Whether the cluster allows a namespace: its pods may join, and it may get its first data. */
+    /** Whether pods of a namespace may join at all. */
     CompletableFuture<AccessDecision> decideOn(String namespace);
+
+    /** Whether a namespace may get its first data, from a caller who has the right to write there. */
+    default CompletableFuture<AccessDecision> decideOnFirstData(String namespace) {
+        return decideOn(namespace);
+    }
 
     /** Whether a pod with this uid has the label of this group. */
     CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group);

@@ -142,6 +142,11 @@ public final class PolicyFile implements Authority {
     }
 
     @Override
+    public CompletableFuture<AccessDecision> decideOnFirstData(String namespace) {
+        return CompletableFuture.completedFuture(new AccessDecision.Allow("the rules name their namespaces"));
+    }
+
+    @Override
     public CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group) {
         return decideOn(pod.namespace());
     }

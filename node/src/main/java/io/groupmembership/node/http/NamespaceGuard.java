@@ -33,7 +33,7 @@ record NamespaceGuard(Replica replica, Authority authority, Executor readers) {
 
     private CompletableFuture<AccessDecision> ask(String namespace) {
         return authority
-                .decideOn(namespace)
+                .decideOnFirstData(namespace)
                 .thenCompose(decision -> decision instanceof AccessDecision.Allow
                         ? CompletableFuture.completedFuture(decision)
                         // this node may not have applied the namespace's first write yet

@@ -30,8 +30,9 @@ public final class Ownership {
     /** Takes the place of the usual label on EndpointSlices. */
     public static final String SLICE_LABEL = "endpointslice.kubernetes.io/managed-by";
 
-    /** The field managers under which Kubernetes creates the claims of a StatefulSet. */
-    private static final Set<String> STATEFUL_SET_CONTROLLERS = Set.of("kube-controller-manager", "k3s");
+    /** The field managers under which Kubernetes creates the claims of a StatefulSet: the names of its programs. */
+    private static final Set<String> STATEFUL_SET_CONTROLLERS =
+            Set.of("kube-controller-manager", "k3s", "kubelite", "microshift");
 
     /**
      * No object has this version. An apply that requires it creates the object, or fails if there is one. A POST would

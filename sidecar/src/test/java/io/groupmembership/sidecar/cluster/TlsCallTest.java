@@ -163,9 +163,10 @@ class TlsCallTest {
 
     @Test
     void aNodeOfAnotherCaOrAnotherNameIsNotTalkedTo() throws Exception {
-        CertificateAuthority other = CertificateAuthority.create("other", LONG.multipliedBy(60), now);
-        write("other", other, CertificateRequest.client("x", List.of(), LONG));
-        write("elsewhere", authority, CertificateRequest.node("n", List.of("elsewhere.example.org"), List.of(), LONG));
+        Duration life = LONG.multipliedBy(60);
+        CertificateAuthority other = CertificateAuthority.create("other", life, now);
+        write("other", other, CertificateRequest.client("x", List.of(), life));
+        write("elsewhere", authority, CertificateRequest.node("n", List.of("elsewhere.example.org"), List.of(), life));
         Future<String> first = answers(server);
         failsWith(server, transport(TlsFiles.in(temp.resolve("other"))), "none of the CAs in " + temp.resolve("other"));
         assertThatThrownBy(() -> first.get(5, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
