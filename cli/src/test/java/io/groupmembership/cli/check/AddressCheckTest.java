@@ -7,6 +7,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.api.Groups;
+import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.NodePorts;
@@ -56,6 +57,7 @@ final class AddressCheckTest {
             Object answer = switch (exchange.getRequestURI().getPath()) {
                 case "/v1/raft" -> state;
                 case "/v1/nodes" -> new Nodes("node-1", 1, REPORTED.subList(0, 1));
+                case "/v1/namespaces" -> new Namespaces(List.of(), null);
                 default -> new Groups(List.of());
             };
             CannedServer.send(

@@ -22,9 +22,10 @@ final class CheckCommandTest {
                         + "\",\"address\":\"http://n\",\"udp\":\"n:1\",\"hashKey\":\"0\",\"role\":\"follower\",\"live\":"
                         + !part[0].endsWith("-") + ",\"members\":" + part[1] + "}")
                 .collect(Collectors.joining(","));
+        // as a node that is too old to list namespaces
         return new CannedServer(exchange -> CannedServer.send(
                 exchange,
-                200,
+                exchange.getRequestURI().getPath().equals("/v1/namespaces") ? 404 : 200,
                 "application/json",
                 exchange.getRequestURI().getPath().endsWith("groups")
                         ? GROUPS
@@ -61,9 +62,11 @@ final class CheckCommandTest {
 
     @Test
     void aLimitThatIsNearlyReachedIsAWarning() {
-        // the fields of all three answers that the check reads
+        // the fields of all answers that the check reads
         String answer = """
-                {"leader":"node-1","term":3,"nodes":[],"groups":[],"limits":[\
+                {"leader":"node-1","term":3,"nodes":[],"groups":[],\
+                "namespaces":[{"namespace":"shop","used":{"groups":3,"members":1},"limits":{"groups":4,"members":4}}],\
+                "limits":[\
                 {"name":"memory","used":429496730,"max":536870912},{"name":"store","used":74,"max":100},\
                 {"name":"groups","used":0,"max":10000}]}\
                 """;
@@ -75,7 +78,9 @@ final class CheckCommandTest {
             assertThat(run.out().lines())
                     .contains(
                             "ok       limits in use: store 74 %, groups 0 %",
-                            "warning  the state takes 409 of 512 MiB that the smallest heap has room for");
+                            "warning  the state takes 409 of 512 MiB that the smallest heap has room for",
+                            "warning  namespace shop has 3 of its 4 groups")
+                    .noneMatch(line -> line.contains("of its 4 members"));
         }
     }
 

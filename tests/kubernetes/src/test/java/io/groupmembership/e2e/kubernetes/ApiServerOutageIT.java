@@ -131,7 +131,7 @@ class ApiServerOutageIT {
         assertThat(second).contains("\"memberId\":\"db-0\"").doesNotContain("\"memberId\":\"db-1\"");
         assertThat(List.of(first, second))
                 .allSatisfy(
-                        log -> assertThat(log).containsOnlyOnce("403 Forbidden").doesNotContain("workers-"));
+                        log -> assertThat(log).containsOnlyOnce("HTTP/1.1 403").doesNotContain("workers-"));
         namespace.kubectl("delete", "statefulset/db");
     }
 
