@@ -1,4 +1,4 @@
-# Warns whoever deletes a cluster that has members, because their pods keep running and show no error. It never refuses.
+# Warns if a deleted cluster has members, because their pods keep running and show no error. It never refuses.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

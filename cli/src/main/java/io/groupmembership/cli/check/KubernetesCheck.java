@@ -210,7 +210,7 @@ final class KubernetesCheck {
                 : "upgrade to Kubernetes 1." + LEAST_MINOR_WITH_POLICIES + ", and then install the admission policies";
         if (!bound.contains("/groupmembership-sharing")) {
             findings.add(Finding.warning(
-                    "whoever may create a cluster can put an image into the labelled pods of other namespaces",
+                    "anybody who may create a cluster can put an image into the labelled pods of other namespaces",
                     advice));
         }
         if (!bound.contains("/groupmembership-operator")) {

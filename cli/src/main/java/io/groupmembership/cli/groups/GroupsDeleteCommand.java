@@ -3,6 +3,7 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.ParentOptions;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
@@ -60,10 +61,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // they would be ignored, and a group of another namespace or cluster deleted
-        if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
-            throw new CliFailure(ExitCode.USAGE, "put the options after delete: gm groups delete GROUP -n NAMESPACE");
-        }
+        ParentOptions.refuse(spec, "gm groups delete GROUP -n NAMESPACE");
         Request delete = repeat.apply(Request.write("DELETE", ApiPath.group(namespace.namespace(), group), null));
         Answer answer = servers.client(invocation).send(delete);
         if (answer.status() == METHOD_NOT_ALLOWED) {

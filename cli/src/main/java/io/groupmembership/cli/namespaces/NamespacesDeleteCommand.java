@@ -3,6 +3,7 @@ package io.groupmembership.cli.namespaces;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.ParentOptions;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Refusal;
@@ -69,11 +70,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        // they would be ignored, and the namespace deleted in another cluster
-        if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
-            throw new CliFailure(
-                    ExitCode.USAGE, "put the options after delete: gm namespaces delete NAMESPACE OPTIONS");
-        }
+        ParentOptions.refuse(spec, "gm namespaces delete NAMESPACE OPTIONS");
         String path = ApiPath.namespace(namespace) + (evict ? "?evict=true" : "");
         ApiClient client = servers.client(invocation);
         long begunNanos = System.nanoTime();

@@ -109,7 +109,7 @@ final class CheckKubernetesCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
         assertThat(run.out())
                 .contains("failed   Kubernetes v1.28+ has no sidecar containers")
-                .contains("warning  whoever may create a cluster can put an image into the labelled pods of other")
+                .contains("warning  anybody who may create a cluster can put an image into the labelled pods of other")
                 .contains("delete any ClusterRoleBinding\n         -> upgrade to Kubernetes 1.30")
                 .contains("warning  groupmembership-operator: 1 of 2 pods are available")
                 .contains("failed   groupmembership-webhook: 0 of 2 pods are available")

@@ -92,7 +92,10 @@ public class AccessGuard {
         });
     }
 
-    /** Whether the caller of an admitted request would still be admitted. If the authority can't answer, that is true, unless the caller is known only as a member, and has left. */
+    /**
+     * Whether the caller of an admitted request would still be admitted. If the authority can't answer, the request goes
+     * on, unless only a member's key has admitted it and that key no longer counts.
+     */
     public Future<Boolean> stillAllowed(RoutingContext http) {
         AccessGrant grant = AccessGrant.of(http).orElseThrow();
         CompletableFuture<Boolean> allowed = Credentials.authenticate(

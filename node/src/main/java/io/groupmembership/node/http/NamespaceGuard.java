@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Keeps namespaces that the cluster does not allow from getting any data, whoever asks.
+ * Keeps namespaces that the cluster does not allow from getting any data, even from an administrator.
  *
  * <p>Only a namespace's first write needs the authority. So one that has data keeps working, even if it is no longer
  * allowed, or if the API server is away.

@@ -65,9 +65,7 @@ public final class ClusterReport {
     static GroupMembershipClusterStatus unseen(
             GroupMembershipClusterStatus before, Status ready, ClusterStep.Wait why, long generation, Instant now) {
         Finding finding = new Finding(GroupMembershipClusterStatus.READY, ready, why.reason(), why.message());
-        return before.toBuilder()
-                .conditions(Conditions.with(before.conditions(), finding, generation, now))
-                .build();
+        return with(before, List.of(finding), generation, now);
     }
 
     /** The status of a cluster that is refused before it was observed. */
@@ -75,9 +73,7 @@ public final class ClusterReport {
             GroupMembershipClusterStatus before, ClusterStep.Refuse why, long generation, Instant now) {
         GroupMembershipClusterStatus unready =
                 unseen(before, Status.FALSE, new ClusterStep.Wait(why.reason(), why.message()), generation, now);
-        return unready.toBuilder()
-                .conditions(Conditions.with(unready.conditions(), refused(why), generation, now))
-                .build();
+        return with(unready, List.of(refused(why)), generation, now);
     }
 
     /** Adds whether the operator is paused. */
@@ -95,12 +91,10 @@ public final class ClusterReport {
                         "PausedByAnnotation",
                         "the operator is paused: remove the annotation " + ApiGroup.PAUSED_ANNOTATION + " to resume")
                 : new Finding(GroupMembershipClusterStatus.PAUSED, Status.FALSE, "NotPaused", "");
-        return status.toBuilder()
-                .conditions(Conditions.with(status.conditions(), finding, generation, now))
-                .build();
+        return with(status, List.of(finding), generation, now);
     }
 
-    /** Adds conditions that others have found. */
+    /** Sets these conditions, and keeps the others. */
     static GroupMembershipClusterStatus with(
             GroupMembershipClusterStatus status, List<Finding> findings, long generation, Instant now) {
         List<Condition> conditions = status.conditions();

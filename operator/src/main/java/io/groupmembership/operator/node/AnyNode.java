@@ -30,17 +30,17 @@ public final class AnyNode {
 
     /** @param maxBytes of an answer */
     public AnyNode(HttpClient http, Supplier<List<URI>> nodes, int maxBytes) {
-        this.calls = new NodeCalls(
-                new HttpClientTransport(http, Optional::empty, maxBytes),
-                nodes,
-                LIMIT_FOR_EACH_NODE,
-                NodeCalls.Retry.NEVER);
+        this.calls = new NodeCalls(transport(http, maxBytes), nodes, LIMIT_FOR_EACH_NODE, NodeCalls.Retry.NEVER);
         this.nodes = nodes;
     }
 
     /** The operator has a certificate instead of a token, and reads only small answers as a whole. */
     public static HttpClientTransport transport(HttpClient http) {
-        return new HttpClientTransport(http, Optional::empty, MAX_BYTES);
+        return transport(http, MAX_BYTES);
+    }
+
+    private static HttpClientTransport transport(HttpClient http, int maxBytes) {
+        return new HttpClientTransport(http, Optional::empty, maxBytes);
     }
 
     /** @throws IOException the last node's failure, if none has answered; a node may still have carried out the request */

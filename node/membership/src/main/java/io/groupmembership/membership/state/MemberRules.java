@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for joining a group, and for the end of a membership. */
 class MemberRules {
-
     private final Tables tables;
 
     MemberRules(Tables tables) {

@@ -53,8 +53,7 @@ public record NamespaceMeter(MembershipState state) {
 
     /** The refusal by the namespace's limit that another member of the group would get for three seats. */
     public Optional<Result> refusalOfSeats(GroupKey group) {
-        return table().refusalOf(
-                        group.namespace(), NamespaceLimit.HEARTBEATS, SeatLoad.partsOfMember(state.policy(group)));
+        return table().refusalOfSeats(group.namespace(), state.policy(group));
     }
 
     private NamespaceTable table() {

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -95,6 +96,11 @@ final class NamespaceTable {
                         && whole(limit, uses.getOrDefault(namespace, Use.NONE).of(limit) + more) > max.getAsLong()
                 ? Optional.of(new Result.Refused(refusal(limit), max.getAsLong()))
                 : Optional.empty();
+    }
+
+    /** The refusal that another member with this policy would get for three seats. */
+    Optional<Result> refusalOfSeats(String namespace, GroupPolicy policy) {
+        return refusalOf(namespace, NamespaceLimit.HEARTBEATS, SeatLoad.partsOfMember(policy));
     }
 
     private static long whole(NamespaceLimit limit, long amount) {

@@ -11,7 +11,6 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
-import io.groupmembership.protocol.NamespaceLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +53,7 @@ final class NextView {
 
     /** The refusal by the namespace's limit that another member would get for three seats. */
     Optional<Result> refusalOfSeats() {
-        return tables.namespaces()
-                .refusalOf(group.key().namespace(), NamespaceLimit.HEARTBEATS, SeatLoad.partsOfMember(group.policy()));
+        return tables.namespaces().refusalOfSeats(group.key().namespace(), group.policy());
     }
 
     Member add(MemberSpec spec) {

@@ -49,7 +49,6 @@ final class SeatLoad {
     static long growth(GroupState group, GroupPolicy policy) {
         long changed = -group.heartbeatParts();
         for (Member member : group.members().inOrder()) {
-
             changed += SeatAssignment.getsSeats(member, policy) ? partsOfMember(policy) : 0;
         }
         return changed;

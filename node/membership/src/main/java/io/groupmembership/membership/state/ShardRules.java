@@ -65,8 +65,8 @@ class ShardRules {
             ShardState shards = group.shards();
             if (shards != null && group.key().equals(put.group())) {
                 before = shards.nextCount();
-            } else if (shards != null) {
-                total += Math.max(shards.count(), shards.nextCount());
+            } else {
+                total += group.shardCount();
             }
         }
         if (put.count() > before && total > Limits.CLUSTER_SHARDS) {

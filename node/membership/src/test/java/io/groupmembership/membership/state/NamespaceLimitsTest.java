@@ -65,7 +65,7 @@ class NamespaceLimitsTest {
         assertThat(new NamespaceMeter(TestCluster.restore(cluster.snapshot()))
                         .describe(OURS)
                         .used())
-                .as("counted anew")
+                .as("counted again from a snapshot")
                 .isEqualTo(counted);
         return counted;
     }
