@@ -10,6 +10,8 @@ public final class CliFailure extends RuntimeException {
         UNREACHABLE,
         /** The server's certificate has expired. */
         CERTIFICATE_EXPIRED,
+        /** The server has answered, but does not know the caller, or does not allow the request. */
+        DENIED,
         OTHER
     }
 

@@ -234,7 +234,8 @@ final class GmCommandTest {
         String kept = removal.replace("udp", "tcp").replace("\"view\":4", "\"view\":4,\"kept\":true");
         try (CannedServer server = explaining("default", kept)) {
             assertThat(GmRun.of(server.url(), "explain", "g", "b").out())
-                    .endsWith("\n\nIt was joined with --keep, so it joins again when it answers.\n");
+                    .endsWith(
+                            "\n\nIt was joined with --keep, so it joins again when it answers, if the limits leave room.\n");
         }
     }
 

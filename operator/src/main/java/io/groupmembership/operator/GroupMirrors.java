@@ -5,6 +5,7 @@ import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.cluster.ClusterReconciler;
 import io.groupmembership.operator.cluster.ClusterReport;
+import io.groupmembership.operator.cluster.ClusterWarning;
 import io.groupmembership.operator.cluster.DeletedClusters;
 import io.groupmembership.operator.cluster.NodeConnections;
 import io.groupmembership.operator.cluster.PodRights;
@@ -74,6 +75,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
 
     private final WaitingPodEvents waiting;
     private final GroupClaims claims;
+    private final PodRights rights;
     private final LatePods latePods;
     private final NonMemberEvents nonMembers;
     private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor(
@@ -99,6 +101,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         this.objects = new GroupObjects(kubernetes, watched, pods);
         this.waiting = new WaitingPodEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
         this.claims = new GroupClaims(kubernetes, settings.systemNamespace(), InstantSource.system());
+        this.rights = new PodRights(kubernetes, pods);
         this.latePods = new LatePods(
                 kubernetes,
                 watched,
@@ -140,7 +143,6 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         every(adder, ORPHANS_EVERY, claims::sweep);
         every(WAITING_EVERY, () -> waiting.sweep(pods.all().flatMap(pod -> pod.waiting().stream())));
         every(BUNDLES_EVERY, connections::sweep);
-        PodRights rights = new PodRights(kubernetes, pods);
         every(BUNDLES_EVERY, () -> rights.sweep(known::containsKey));
         every(WAITING_EVERY, () -> nonMembers.sweep(pods.all(), membership()));
         every(adder, LATE_PODS_EVERY, () -> latePods.sweep(pods.all(), membership()));
@@ -256,6 +258,11 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         return Optional.ofNullable(clusters.get(ClusterKey.of(cluster)))
                 .map(following -> following.namespaces.findings())
                 .orElse(List.of());
+    }
+
+    @Override
+    public Optional<ClusterWarning> warning(GroupMembershipCluster cluster) {
+        return rights.warning(ClusterKey.of(cluster));
     }
 
     void stop() {

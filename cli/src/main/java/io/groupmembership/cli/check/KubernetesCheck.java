@@ -249,8 +249,11 @@ final class KubernetesCheck {
                     .filter(condition -> condition.type().equals("LimitsApplied")
                             ? condition.status().equals("False")
                             : condition.status().equals("True")
-                                    && List.of("SharedMachine", "Paused", "StrayData")
+                                    && List.of("SharedMachine", "Paused", "StrayData", "Refused")
                                             .contains(condition.type()))
+                    // otherwise it repeats why the cluster is not ready
+                    .filter(condition -> !condition.type().equals("Refused")
+                            || ready.status().equals("True"))
                     .map(condition -> Finding.warning("cluster " + name + ": " + condition.message(), describe))
                     .forEach(findings::add);
         }

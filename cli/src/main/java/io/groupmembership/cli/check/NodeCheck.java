@@ -46,23 +46,26 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
         try {
             var _ = read(ApiPath.NODES + "?consistency=stale", Nodes.class);
         } catch (CliFailure e) {
-            String advice = e.kind() == CliFailure.Kind.CERTIFICATE_EXPIRED
-                    ? RENEW
-                    : "check whether it runs (gm status, systemctl status or kubectl get pods), and read its log";
-            return new Outcome(
-                    false,
-                    Optional.empty(),
-                    List.of(),
-                    List.of(Finding.failed(server + " does not answer: " + reason(e), advice)));
+            return new Outcome(false, Optional.empty(), List.of(), List.of(failed(e)));
         }
         List<Finding> findings = new ArrayList<>(List.of(Finding.ok(server + " answers")));
         findings.addAll(certificates());
         return new Outcome(true, Optional.empty(), raft.map(RaftState::limits).orElse(List.of()), findings);
     }
 
-    /** Without the general advice for a server that can't be reached, because the finding has its own. */
-    private static String reason(CliFailure failure) {
-        return failure.kind() == CliFailure.Kind.UNREACHABLE ? "it can't be reached" : failure.line();
+    private Finding failed(CliFailure failure) {
+        String look = "check whether it runs (gm status, systemctl status or kubectl get pods), and read its log";
+        String silent = server + " does not answer: ";
+        return switch (failure.kind()) {
+            case DENIED ->
+                Finding.failed(
+                        server + " refuses the check: " + failure.line(),
+                        "use a certificate or token that may list nodes and groups");
+            case CERTIFICATE_EXPIRED -> Finding.failed(silent + failure.line(), RENEW);
+            // without the general advice for such a server, because the finding has its own
+            case UNREACHABLE -> Finding.failed(silent + "it can't be reached", look);
+            case OTHER -> Finding.failed(silent + failure.line(), look);
+        };
     }
 
     private <T> T read(String path, Class<T> type) {

@@ -89,7 +89,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     .out()
                     .println(
                             removal.kept() != null
-                                    ? "\nIt was joined with --keep, so it joins again when it answers."
+                                    ? "\nIt was joined with --keep, so it joins again when it answers, if the limits leave room."
                                     : "\nA member without an agent must be joined again. With gm join --keep,"
                                             + " it joins again by itself when it answers.");
         }

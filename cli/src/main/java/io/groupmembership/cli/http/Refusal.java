@@ -29,7 +29,10 @@ public final class Refusal {
     public static CliFailure of(Answer answer) {
         String line =
                 problem(answer).map(Refusal::line).orElseGet(() -> answer.server() + unexplained(answer.status()));
-        return new CliFailure(ExitCode.ofStatus(answer.status()), line.replace('\n', ' ') + requestId(answer));
+        return new CliFailure(
+                ExitCode.ofStatus(answer.status()),
+                answer.status() == 401 || answer.status() == 403 ? CliFailure.Kind.DENIED : CliFailure.Kind.OTHER,
+                line.replace('\n', ' ') + requestId(answer));
     }
 
     /** The request id, to find an unexpected failure in the node's log. */

@@ -113,7 +113,7 @@ public final class LimitsCommand implements Callable<Integer> {
             throw new CliFailure(
                     ExitCode.USAGE,
                     (bytes
-                                    ? "--key-bytes: must be a size such as 512Ki or 8Mi"
+                                    ? "--key-bytes: must be a size of up to nine digits, such as 512Ki or 8Mi"
                                     : "--" + limit.word() + ": must be 0 to 999999999")
                             + ", or unset, not '" + Table.printable(text) + "'");
         }

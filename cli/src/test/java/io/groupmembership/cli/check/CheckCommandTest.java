@@ -122,6 +122,18 @@ final class CheckCommandTest {
     }
 
     @Test
+    void aMissingRightIsNotTakenForADeadNode() {
+        String problem = "{\"status\":403,\"detail\":\"viewer may not list nodes\"}";
+        try (CannedServer server =
+                new CannedServer(exchange -> CannedServer.send(exchange, 403, "application/problem+json", problem))) {
+            GmRun run = GmRun.of(server.url(), "check");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
+            assertThat(run.out()).contains("refuses the check: viewer may not list nodes", "-> use a certificate");
+        }
+    }
+
+    @Test
     void aNodeThatMakesNoProgressFailsAndTheReasonIsShown() {
         String stalled = """
                 {"nodeId":"node-1","stall":{"part":"disk","millis":12300,"reason":"its disk has not finished a write"}}\

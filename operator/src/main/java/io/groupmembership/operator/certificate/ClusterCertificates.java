@@ -155,6 +155,11 @@ public final class ClusterCertificates {
         return new Outcome(credentials(), Optional.empty(), again);
     }
 
+    /** The namespaces with members that the CAs could not be written to, each with the reason. */
+    public List<String> unpublished() {
+        return published.skipped();
+    }
+
     private UserCertificates.Named named(String field, String secret) {
         return new UserCertificates.Named(field, secret, secrets.secret(secret));
     }

@@ -6,11 +6,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.certificates.Pem;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.net.HttpURLConnection;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,13 +41,15 @@ final class PublishedBundle {
     private final String name;
     private final String label;
 
-    /**
-     * When a write failed or was undone, by namespace. These namespaces are skipped, so that none can block the
-     * cluster.
-     */
-    private final Map<String, Long> leftAlone = new ConcurrentHashMap<>();
+    /** Writes that failed or were undone, by namespace. These namespaces are skipped, so that none blocks the cluster. */
+    private final Map<String, Failure> leftAlone = new ConcurrentHashMap<>();
+
+    /** Why a ConfigMap with the bundle's name is not written, by namespace, as last read. */
+    private Map<String, String> foreign = Map.of();
 
     private final Map<String, Written> written = new ConcurrentHashMap<>();
+
+    private record Failure(String why, long atNanos) {}
 
     private record Written(List<X509Certificate> bundle, long atNanos) {}
 
@@ -62,21 +66,35 @@ final class PublishedBundle {
     }
 
     /**
-     * The current copies in these namespaces, and in those where the bundle was published before. Skips namespaces in
-     * which a write has failed or was undone in the last minute.
+     * The current copies in these namespaces, and in those where the bundle was published before. Skips namespaces
+     * that have a ConfigMap of their own with that name, or in which a write has failed or was undone in the last minute.
      */
     Copies read(Set<String> namespaces) {
         SequencedMap<String, Optional<ConfigMap>> copies = new TreeMap<>();
         namespaces.forEach(namespace -> copies.put(namespace, Optional.empty()));
+        Map<String, String> theirs = new HashMap<>();
         for (ConfigMap map : watched.list(client.configMaps(), all -> all.withField("metadata.name", name))) {
-            if (Ownership.isOurs(map) || namespaces.contains(map.getMetadata().getNamespace())) {
-                copies.put(map.getMetadata().getNamespace(), Optional.of(map));
+            String namespace = map.getMetadata().getNamespace();
+            if (Ownership.isOurs(map)) {
+                copies.put(namespace, Optional.of(map));
+            } else if (copies.remove(namespace) != null) {
+                theirs.put(namespace, Ownership.notOurs(map));
             }
         }
-        leftAlone.values().removeIf(PublishedBundle::isOver);
+        foreign = theirs;
+        leftAlone.values().removeIf(failure -> isOver(failure.atNanos()));
         written.values().removeIf(last -> isOver(last.atNanos()));
         copies.keySet().removeAll(leftAlone.keySet());
         return new Copies(copies);
+    }
+
+    /** The namespaces that are skipped, each with the reason. */
+    List<String> skipped() {
+        Map<String, String> all = new TreeMap<>(foreign);
+        leftAlone.forEach((namespace, failure) -> all.putIfAbsent(namespace, failure.why()));
+        return all.entrySet().stream()
+                .map(one -> "members in namespace " + one.getKey() + " get no new CA: " + one.getValue())
+                .toList();
     }
 
     /** The ConfigMaps of all clusters in these namespaces. Ignores copies that somebody created under another name. */
@@ -115,10 +133,6 @@ final class PublishedBundle {
         }
 
         private boolean write(String namespace, Optional<ConfigMap> before, List<X509Certificate> bundle) {
-            if (before.isPresent() && !Ownership.isOurs(before.get())) {
-                leaveAlone(namespace, Ownership.notOurs(before.get()));
-                return true;
-            }
             ConfigMapBuilder copy = before.map(ConfigMapBuilder::new)
                     .orElseGet(() -> new ConfigMapBuilder()
                             .withNewMetadata()
@@ -133,7 +147,7 @@ final class PublishedBundle {
                     .build();
             @Nullable Written last = written.get(namespace);
             if (last != null && last.bundle().equals(bundle)) {
-                leaveAlone(namespace, "somebody changed them again within a minute");
+                leaveAlone(namespace, "somebody changed ConfigMap " + name + " again within a minute");
                 return true;
             }
             try {
@@ -149,13 +163,13 @@ final class PublishedBundle {
                 if (gone || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
                     return false;
                 }
-                leaveAlone(namespace, e.getMessage());
+                leaveAlone(namespace, ApiError.message(e));
                 return true;
             }
         }
 
-        private void leaveAlone(String namespace, @Nullable String why) {
-            leftAlone.put(namespace, System.nanoTime());
+        private void leaveAlone(String namespace, String why) {
+            leftAlone.put(namespace, new Failure(why, System.nanoTime()));
             LOG.warnf("can't publish %s in namespace %s: %s", name, namespace, why);
         }
     }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -243,6 +244,11 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
 
     private UpdateControl<GroupMembershipCluster> update(
             GroupMembershipCluster cluster, ClusterObserver.Observed sight, ClusterStep step) {
+        List<ClusterWarning> warnings = Stream.of(
+                        ClusterWarning.of("CaNotPublished", connections.unpublished(cluster)), groups.warning(cluster))
+                .flatMap(Optional::stream)
+                .toList();
+        warnings.forEach(warning -> events.warnWhileItLasts(cluster, warning.reason(), warning.message()));
         GroupMembershipClusterStatus.Builder before = cluster.getStatus().toBuilder();
         sight.smallestClaim().ifPresent(before::storageSize);
         GroupMembershipClusterStatus status = ClusterReport.of(
@@ -256,6 +262,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 sight.observation().readyVoters() < sight.observation().wanted()
                         ? obstacles.first(sight)
                         : Optional.empty(),
+                warnings,
                 cluster.getMetadata().getGeneration(),
                 clock.instant());
         status = ClusterReport.with(
@@ -307,5 +314,8 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
 
         /** The conditions about its namespaces; none while they are unknown. */
         List<Finding> findings(GroupMembershipCluster cluster);
+
+        /** What keeps its nodes from reading the pods of members. */
+        Optional<ClusterWarning> warning(GroupMembershipCluster cluster);
     }
 }

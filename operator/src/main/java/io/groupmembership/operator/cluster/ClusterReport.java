@@ -10,6 +10,7 @@ import io.groupmembership.crds.NodeStatus;
 import io.groupmembership.crds.Survivor;
 import io.groupmembership.protocol.api.RaftState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class ClusterReport {
      * @param images the image of each pod
      * @param groups how many groups and members there are, if known
      * @param obstacle what keeps a node from being ready
+     * @param warnings what else the user must correct
      */
     static GroupMembershipClusterStatus of(
             GroupMembershipClusterStatus before,
@@ -33,13 +35,14 @@ public final class ClusterReport {
             List<String> images,
             Optional<Counts> groups,
             Optional<String> obstacle,
+            List<ClusterWarning> warnings,
             long generation,
             Instant now) {
         Optional<RaftState> leader = seen.leader();
         List<String> distinct = images.stream().distinct().toList();
         return before.toBuilder()
                 .observedGeneration(generation)
-                .conditions(conditions(before, seen, step, obstacle, generation, now))
+                .conditions(conditions(before, seen, step, obstacle, warnings, generation, now))
                 .replicas(seen.nodes().size())
                 .readyReplicas(seen.readyVoters())
                 .selector(seen.names().selectorText())
@@ -73,7 +76,7 @@ public final class ClusterReport {
             GroupMembershipClusterStatus before, ClusterStep.Refuse why, long generation, Instant now) {
         GroupMembershipClusterStatus unready =
                 unseen(before, Status.FALSE, new ClusterStep.Wait(why.reason(), why.message()), generation, now);
-        return with(unready, List.of(refused(why)), generation, now);
+        return with(unready, List.of(refused(why, List.of())), generation, now);
     }
 
     /** Adds whether the operator is paused. */
@@ -147,6 +150,7 @@ public final class ClusterReport {
             ClusterObservation seen,
             ClusterStep step,
             Optional<String> obstacle,
+            List<ClusterWarning> warnings,
             long generation,
             Instant now) {
         List<Condition> conditions = before.conditions();
@@ -154,7 +158,7 @@ public final class ClusterReport {
                 ready(seen, step, obstacle),
                 formed(before, seen),
                 scaling(step),
-                refused(step),
+                refused(step, warnings),
                 dataLost(step),
                 quorum(seen, step),
                 sharedMachine(seen))) {
@@ -229,10 +233,19 @@ public final class ClusterReport {
                 scaling ? StepText.of(step) : "no node is being added, removed or replaced");
     }
 
-    private static Finding refused(ClusterStep step) {
-        return step instanceof ClusterStep.Refuse refusal
-                ? new Finding(GroupMembershipClusterStatus.REFUSED, Status.TRUE, refusal.reason(), refusal.message())
-                : new Finding(GroupMembershipClusterStatus.REFUSED, Status.FALSE, "NothingRefused", "");
+    /** Has the reason of the first refusal, and the messages of all. */
+    private static Finding refused(ClusterStep step, List<ClusterWarning> warnings) {
+        List<ClusterWarning> all = new ArrayList<>(warnings);
+        if (step instanceof ClusterStep.Refuse refusal) {
+            all.addFirst(new ClusterWarning(refusal.reason(), refusal.message()));
+        }
+        return all.isEmpty()
+                ? new Finding(GroupMembershipClusterStatus.REFUSED, Status.FALSE, "NothingRefused", "")
+                : new Finding(
+                        GroupMembershipClusterStatus.REFUSED,
+                        Status.TRUE,
+                        all.getFirst().reason(),
+                        all.stream().map(ClusterWarning::message).collect(Collectors.joining(". Also: ")));
     }
 
     private static Finding dataLost(ClusterStep step) {

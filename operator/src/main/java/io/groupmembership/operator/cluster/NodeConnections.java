@@ -15,6 +15,7 @@ import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.tls.GivenTls;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +72,11 @@ public final class NodeConnections {
     /** What was wrong with the user's own certificates when they were last read. */
     Optional<String> fault(GroupMembershipCluster cluster) {
         return Optional.ofNullable(connections.get(ClusterKey.of(cluster))).flatMap(Connection::fault);
+    }
+
+    /** The namespaces with members that the CAs could not be written to, each with the reason. */
+    List<String> unpublished(GroupMembershipCluster cluster) {
+        return connections.get(ClusterKey.of(cluster)) instanceof Secured secured ? secured.unpublished() : List.of();
     }
 
     private Connection tls(String uid, ClusterKey key, ObjectMeta owned) {
@@ -177,6 +183,10 @@ public final class NodeConnections {
         @Override
         public synchronized Optional<String> fault() {
             return fault;
+        }
+
+        synchronized List<String> unpublished() {
+            return certificates.unpublished();
         }
 
         @Override

@@ -4,12 +4,15 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -25,6 +28,9 @@ public final class PodRights {
     private final KubernetesClient kubernetes;
     private final PodDirectory pods;
     private final AppliedObjects applied = new AppliedObjects(System::nanoTime);
+
+    /** Why the last attempt failed. */
+    private final Map<Scope, String> failures = new ConcurrentHashMap<>();
 
     public PodRights(KubernetesClient kubernetes, PodDirectory pods) {
         this.kubernetes = kubernetes;
@@ -42,7 +48,19 @@ public final class PodRights {
                 .filter(place -> isKnown.test(place.cluster())
                         && !place.cluster().namespace().equals(place.namespace()))
                 .collect(Collectors.toSet());
-        places.stream().map(PodRights::binding).filter(applied::isDue).forEach(this::apply);
+        failures.keySet().retainAll(places);
+        places.forEach(this::apply);
+    }
+
+    /** The namespaces with members whose pods the nodes of this cluster could not be allowed to read. */
+    public Optional<ClusterWarning> warning(ClusterKey cluster) {
+        return ClusterWarning.of(
+                "PodsNotReadable",
+                failures.entrySet().stream()
+                        .filter(failure -> failure.getKey().cluster().equals(cluster))
+                        .map(Map.Entry::getValue)
+                        .sorted()
+                        .toList());
     }
 
     private static Optional<Scope> place(PodInfo pod) {
@@ -62,16 +80,20 @@ public final class PodRights {
                 .build();
     }
 
-    private void apply(RoleBinding binding) {
+    private void apply(Scope place) {
+        RoleBinding binding = binding(place);
+        if (!applied.isDue(binding)) {
+            return;
+        }
         try {
             applied.applied(binding, Ownership.apply(kubernetes, binding));
+            failures.remove(place);
         } catch (KubernetesClientException e) {
             // try again only after a minute, to keep the log short
             applied.applied(binding, binding);
-            LOG.warn(
-                    "can't let the nodes read pods in namespace {}: {}",
-                    binding.getMetadata().getNamespace(),
-                    e.getMessage());
+            String why = "can't let the nodes read pods in namespace " + place.namespace() + ": " + ApiError.message(e);
+            failures.put(place, why);
+            LOG.warn("{}", why);
         }
     }
 }

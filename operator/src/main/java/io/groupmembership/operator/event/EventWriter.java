@@ -70,20 +70,33 @@ public final class EventWriter {
      * @param reason why, one word in CamelCase
      */
     public void write(HasMetadata regarding, Type type, String action, String reason, String message) {
-        ObjectReference reference = new ObjectReferenceBuilder()
+        write(reference(regarding), type, action, reason, message);
+    }
+
+    /** Warns of something that is found again at each check, whatever other events the object gets in between. */
+    public void warnWhileItLasts(HasMetadata regarding, String reason, String message) {
+        if (before.isNew(regarding.getMetadata().getUid() + reason, message)) {
+            create(reference(regarding), Type.WARNING, "Report", reason, message);
+        }
+    }
+
+    private static ObjectReference reference(HasMetadata regarding) {
+        return new ObjectReferenceBuilder()
                 .withApiVersion(regarding.getApiVersion())
                 .withKind(regarding.getKind())
                 .withNamespace(regarding.getMetadata().getNamespace())
                 .withName(regarding.getMetadata().getName())
                 .withUid(regarding.getMetadata().getUid())
                 .build();
-        write(reference, type, action, reason, message);
     }
 
     public void write(ObjectReference regarding, Type type, String action, String reason, String message) {
-        if (!before.isNew(regarding.getUid(), type.word + action + '\0' + reason + '\0' + message)) {
-            return;
+        if (before.isNew(regarding.getUid(), type.word + action + '\0' + reason + '\0' + message)) {
+            create(regarding, type, action, reason, message);
         }
+    }
+
+    private void create(ObjectReference regarding, Type type, String action, String reason, String message) {
         try {
             kubernetes
                     .events()

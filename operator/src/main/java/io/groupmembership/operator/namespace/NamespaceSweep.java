@@ -120,7 +120,7 @@ public final class NamespaceSweep implements AutoCloseable {
         try {
             Finding finding = strayData(now).finding();
             if (finding.status() == Status.TRUE) {
-                events.write(now, EventWriter.Type.WARNING, "Report", finding.reason(), finding.message());
+                events.warnWhileItLasts(now, finding.reason(), finding.message());
             }
             return finding;
         } catch (IOException | KubernetesClientException e) {

@@ -361,6 +361,11 @@ class ClusterReconcilerTest {
         }
 
         @Override
+        public Optional<ClusterWarning> warning(GroupMembershipCluster cluster) {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster) {
             return Optional.empty();
         }

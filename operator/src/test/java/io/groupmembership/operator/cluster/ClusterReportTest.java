@@ -100,6 +100,7 @@ class ClusterReportTest {
                 List.of("node:1"),
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 1,
                 Instant.EPOCH);
     }

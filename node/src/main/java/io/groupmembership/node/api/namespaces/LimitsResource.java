@@ -1,11 +1,13 @@
 package io.groupmembership.node.api.namespaces;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.state.NamespaceMeter;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.node.http.RequestId;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
@@ -24,12 +26,16 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The limits of namespaces. They are outside any namespace, so that no right within one can raise them. */
 @Path("/v1/limits")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "namespaces")
 public class LimitsResource {
+    private static final Logger LOG = LoggerFactory.getLogger(LimitsResource.class);
+
     private final Reads reads;
     private final Writes writes;
 
@@ -89,8 +95,18 @@ public class LimitsResource {
     private CompletionStage<NamespaceLimits> put(RoutingContext http, boolean whole) {
         Command.PutLimits put =
                 new Command.PutLimits(whole, LimitValidation.settings(CollectedBody.json(http, NamespaceLimits.class)));
+        String requestId = RequestId.of(http);
         return writes.propose(http, List.of("limits"), digest -> digest.add(put.toString()), put)
                 .thenAccept(Refusals::accepted)
+                .thenRun(() -> LOG.info("request {} has set limits: {}", requestId, words(put.settings())))
                 .thenCompose(_ -> reads.readLatest(state -> new NamespaceMeter(state).limits()));
+    }
+
+    /** The audit line can't name them, because it is written before the body is read. */
+    private static List<String> words(List<LimitSetting> settings) {
+        return settings.stream()
+                .map(one -> (one.namespace().equals(LimitSetting.DEFAULTS) ? "(defaults)" : one.namespace()) + " "
+                        + one.limit().word() + "=" + (one.max() == LimitSetting.NONE ? "unset" : one.max()))
+                .toList();
     }
 }

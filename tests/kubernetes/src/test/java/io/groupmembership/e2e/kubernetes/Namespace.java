@@ -15,9 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -150,13 +150,24 @@ final class Namespace implements AutoCloseable {
                         + event.getNote());
     }
 
-    private void awaitText(String what, String pattern, Supplier<Stream<String>> texts) {
-        await(what + " matches " + pattern, () -> {
-            Optional<String> found =
-                    texts.get().filter(Pattern.compile(pattern).asPredicate()).findFirst();
-            found.ifPresent(text -> System.out.println(what + ": " + text));
-            return found.isPresent();
-        });
+    /** As {@link #awaitCondition}, for a cluster; returns the text. */
+    String awaitClusterCondition(String cluster, String type, String pattern) {
+        return awaitText(
+                type + " of " + cluster,
+                pattern,
+                () -> Conditions.find(cluster(cluster).getStatus().conditions(), type).stream()
+                        .map(one -> one.getStatus() + " " + one.getReason() + ": " + one.getMessage()));
+    }
+
+    private String awaitText(String what, String pattern, Supplier<Stream<String>> texts) {
+        List<String> found = new CopyOnWriteArrayList<>();
+        await(
+                what + " matches " + pattern,
+                () -> found.addAll(texts.get()
+                        .filter(Pattern.compile(pattern).asPredicate())
+                        .toList()));
+        System.out.println(what + ": " + found.getFirst());
+        return found.getFirst();
     }
 
     void await(String what, Callable<Boolean> condition) {

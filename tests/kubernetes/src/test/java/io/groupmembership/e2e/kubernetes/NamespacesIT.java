@@ -3,13 +3,11 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.crds.Conditions;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -227,13 +225,7 @@ class NamespacesIT {
 
     /** @param pattern of the start of "True Reason: message" */
     private void awaitCondition(String type, String pattern) {
-        platform.await(
-                type + " matches " + pattern,
-                () -> Conditions.find(platform.cluster("shared").getStatus().conditions(), type)
-                        .map(found -> found.getStatus() + " " + found.getReason() + ": " + found.getMessage())
-                        .filter(text -> Pattern.compile(pattern).matcher(text).lookingAt())
-                        .map(NamespacesIT::shown)
-                        .isPresent());
+        platform.awaitClusterCondition("shared", type, "^" + pattern);
     }
 
     private void awaitAgentLog(String application, String text) {

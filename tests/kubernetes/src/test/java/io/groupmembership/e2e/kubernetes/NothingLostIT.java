@@ -3,12 +3,10 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.crds.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -267,18 +265,7 @@ class NothingLostIT {
         namespace.kubectl(words.toArray(String[]::new));
     }
 
-    /** Returns the message, and prints it. */
     private String awaitRefusal(String reason) {
-        String message = Awaitility.await("the cluster is refused: " + reason)
-                .atMost(Namespace.PATIENCE)
-                .until(
-                        () -> Conditions.find(
-                                        namespace.cluster("shop").getStatus().conditions(), "Refused")
-                                .filter(refused -> refused.getReason().equals(reason)),
-                        Optional::isPresent)
-                .orElseThrow()
-                .getMessage();
-        System.out.println(reason + ": " + message);
-        return message;
+        return namespace.awaitClusterCondition("shop", "Refused", "^True " + reason);
     }
 }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.groupmembership.certificates.Pem;
-import io.groupmembership.crds.Conditions;
-import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
@@ -17,6 +15,7 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,12 +123,7 @@ class OwnCertificatesIT {
     }
 
     private static void awaitFault(Namespace namespace, String fault) {
-        namespace.await(
-                fault,
-                () -> Conditions.find(
-                                namespace.cluster("demo").getStatus().conditions(), GroupMembershipClusterStatus.READY)
-                        .filter(ready -> ready.getMessage().startsWith(fault))
-                        .isPresent());
+        namespace.awaitClusterCondition("demo", "Ready", Pattern.quote("BadCertificate: " + fault));
     }
 
     private static boolean serves(OutsideClient nodes, Path certificates) throws IOException, GeneralSecurityException {

@@ -195,6 +195,34 @@ class SharingIT {
     }
 
     @Test
+    void aTeamsObjectsThatAreInTheWayAreNamedAndStopNobodyElse() {
+        String map = "groupmembership-ca." + SHARED.replace('/', '.');
+        String binding = "groupmembership-node-pods." + SHARED.replace('/', '.');
+        try (Namespace copier = new Namespace("sharing-copier")) {
+            kubernetes.kubectl("label", "namespace", copier.name(), "sharing-test=yes");
+            String ca = platform.kubectl("get", "configmap", map, "-o", "jsonpath={.data.ca\\.crt}");
+            copier.kubectl("create", "configmap", map, "--from-literal=ca.crt=" + ca);
+            copier.kubectl("create", "rolebinding", binding, "--clusterrole=view", "--user=somebody");
+            String versions = "jsonpath={.items[*].metadata.resourceVersion}";
+            String before = copier.kubectl("get", "configmap/" + map, "rolebinding/" + binding, "-o", versions);
+
+            copier.apply(Manifests.deployment("web", "web", 1));
+
+            platform.awaitClusterCondition(
+                    "shared", "Refused", "^True .*sharing-copier.*ConfigMap " + map + ".*RoleBinding " + binding);
+            assertThat(platform.kubectl("get", "events")).contains("CaNotPublished", "PodsNotReadable");
+            platform.awaitReady("shared", 1);
+            platform.kubectl("delete", "secret", "shared-node-tls");
+            platform.await(
+                    "the certificate is renewed",
+                    () -> platform.kubectl("get", "secrets").contains("shared-node-tls"));
+            assertThat(copier.kubectl("get", "configmap/" + map, "rolebinding/" + binding, "-o", versions))
+                    .isEqualTo(before);
+        }
+        platform.awaitClusterCondition("shared", "Refused", "^False");
+    }
+
+    @Test
     void theOperatorDeletesOnlyTheBindingsOfItsNodes() {
         String own = "clusterrolebinding/groupmembership-node-reviews:" + SHARED.replace('/', ':');
 
