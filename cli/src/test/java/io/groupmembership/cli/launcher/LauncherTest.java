@@ -168,6 +168,34 @@ final class LauncherTest {
     }
 
     @Test
+    void mavenIsFetchedFromTheUsersMirrorAndChecked() throws Exception {
+        Files.delete(bin.resolve("mvn"));
+        Files.createSymbolicLink(bin.resolve("sha512sum"), found("sha512sum"));
+        Path version = Files.createDirectories(directory.resolve("mirror/org/apache/maven/apache-maven/3.9.16"));
+        Files.writeString(version.resolve("apache-maven-3.9.16-bin.tar.gz"), "not Maven");
+        Files.writeString(
+                Files.createDirectory(directory.resolve(".m2")).resolve("settings.xml"), """
+                <settings><mirrors>\r
+                  <mirror><id>company</id><mirrorOf>*</mirrorOf><url>
+                    file://%s/mirror/</url></mirror>
+                  <!-- <mirror><url>file:///commented-out</url></mirror> -->
+                </mirrors></settings>
+                """.formatted(directory));
+
+        Run run = gm("up", "--yes");
+
+        assertThat(run.err()).contains("has the wrong checksum: its SHA-512 is").doesNotContain("commented-out");
+    }
+
+    @Test
+    void theHintForAMissingPackageNamesTheCommandThatNeedsIt() throws Exception {
+        program(bin.resolve("sed"), "echo 1");
+
+        assertThat(gm("package").err()).contains("sudo apt install gcc musl-tools", "./gm package --yes");
+        assertThat(gm("package", "--yes").err()).contains("install gcc musl-tools with apt-get");
+    }
+
+    @Test
     void anOldMavenIsRefused() throws Exception {
         program(bin.resolve("mvn"), maven("3.6.3", "exit 0"));
         assertThat(gm("groups").err()).contains("is Maven 3.6.3, but 3.8.6 or newer is needed");
