@@ -24,8 +24,6 @@ def before_call(context, case, kwargs):
     for name in names:
         if name not in keep:
             names[name] = KNOWN[name]
-    if isinstance(names.get("key"), str):
-        names["key"] = names["key"].replace("/", "-")  # would be sent as %2F, which no path may have
     for member in members_of(case.body):
         if isinstance(member.get("address"), str) and ":" in member["address"]:
             member["address"] = KNOWN["address"]  # anywhere else would be refused: see gm.probe-networks

@@ -194,10 +194,14 @@ export class Cluster {
       .reverse();
     const keys = new Set(known.map((change) => change.key));
     const newer = this.changes.filter((change) => !keys.has(change.key) && (change.at ?? 0) > (known.at(-1)?.at ?? 0));
-    this.changes = [];
-    this.#newestViews.clear();
+    this.forgetChanges();
     this.#remember(known);
     this.#remember(newer);
+  }
+
+  forgetChanges() {
+    this.changes = [];
+    this.#newestViews.clear();
   }
 
   /** @param {Change[]} changes in order; known ones are skipped, because some arrive both ways */

@@ -41,10 +41,11 @@ async function* lines(body, heard) {
 /**
  * Reads a stream until it ends, fails or falls silent.
  * @param {string} path
- * @param {{ after: string | null, heard?: () => void }} options after is the id of the last known event
+ * @param {{ after: string | null, cluster?: string | null, opened?: (cluster: string | null) => void,
+ *   heard?: () => void }} options after is the id of the last known event, and cluster the one that it came from
  * @returns {AsyncGenerator<ServerEvent>}
  */
-export async function* events(path, { after, heard = () => {} }) {
+export async function* events(path, { after, cluster = null, opened = () => {}, heard = () => {} }) {
   const ending = new AbortController();
   let silence = setTimeout(() => ending.abort(), SILENT_MILLIS);
   const alive = () => {
@@ -55,8 +56,10 @@ export async function* events(path, { after, heard = () => {} }) {
   /** @type {Record<string, string>} */
   const headers = { Accept: 'text/event-stream' };
   if (after !== null) headers['Last-Event-ID'] = after;
+  if (cluster !== null) headers['Gm-Cluster-Id'] = cluster;
   try {
     const response = await open(path, { headers, signal: ending.signal });
+    opened(response.headers.get('Gm-Cluster-Id'));
     alive();
     /** @type {ServerEvent} */
     let next = { event: 'message', id: null, data: null };

@@ -1,4 +1,4 @@
-/** Shows who joined and left with a view, and the evidence for removals, as in `gm explain`. */
+/** Shows who joined, left or changed with a view, and the evidence for removals, as in `gm explain`. */
 
 import { html, render } from './lit-html/lit-html.js';
 import { get, Refused } from './api.js';
@@ -28,7 +28,7 @@ const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
 /**
  * The whole change: the first event after the previous view.
  * @param {Change} change
- * @returns {Promise<{ joined: Joined[], left: Gone[] } | null>} null if the nodes no longer have it
+ * @returns {Promise<{ joined: Joined[], left: Gone[], amended?: Joined[] } | null>} null if the nodes no longer have it
  */
 async function wholeChange(change) {
   for await (const event of events(`${path(change)}?watch=true&consistency=stale`, { after: String(change.view - 1) })) {
@@ -42,6 +42,8 @@ export class EvidenceDialog {
   #change = null;
   /** @type {Gone | Joined | null} */
   #member = null;
+  /** @type {Set<Joined>} */
+  #amended = new Set();
 
   /** @param {HTMLDialogElement} dialog */
   constructor(dialog) {
@@ -69,7 +71,7 @@ export class EvidenceDialog {
     this.record = part('.record');
     /** @type {WindowedList<Gone | Joined>} */
     this.list = new WindowedList(part('.list'), {
-      row: (member) => html`<span class="name">${member.memberId}</span><span class="reason">${'reason' in member ? member.reason : 'joined'}</span>`,
+      row: (member) => html`<span class="name">${member.memberId}</span><span class="reason">${'reason' in member ? member.reason : this.#amended.has(member) ? 'changed' : 'joined'}</span>`,
       key: (member) => member.incarnation,
       empty: () => '',
       choose: (member) => this.#explain(member),
@@ -92,9 +94,10 @@ export class EvidenceDialog {
       if (this.#change !== change) return;
       if (whole === null) this.#show([], html`<p>The nodes no longer have the members of this change: it is too old.</p>`);
       else {
-        const members = [...whole.left, ...whole.joined];
-        this.#show(members, html``);
-        await this.#explain(members[0]);
+        this.#amended = new Set(whole.amended);
+        const members = [...whole.left, ...whole.joined, ...this.#amended];
+        this.#show(members, members.length > 0 ? html`` : html`<p>No member has changed.</p>`);
+        if (members.length > 0) await this.#explain(members[0]);
       }
     } catch (problem) {
       if (this.#change === change) this.#show([], html`<p>${/** @type {Error} */ (problem).message}</p>`);
@@ -145,6 +148,7 @@ function list(facts) {
 function joined(member) {
   return html`<h3>${member.memberId}</h3>
     ${list([
+      ['State', member.drained ? 'drained' : member.ready === false ? 'not ready' : 'ready'],
       ['Address', member.address],
       ['Monitor', member.monitor],
       ['Agent', member.fenced ? 'yes' : 'none'],

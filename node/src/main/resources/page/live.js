@@ -52,6 +52,8 @@ export class Live {
   #shardsAt = 0;
   /** @type {string | null} the position in the log that the stream has reached */
   position = null;
+  /** @type {string | null} the cluster that the position belongs to */
+  #clusterId = null;
   /** When the node last sent anything, by this machine's clock. */
   heardAt = 0;
   /** How long nothing had been committed at the last poll. */
@@ -102,7 +104,9 @@ export class Live {
         const heard = () => {
           this.heardAt = Date.now();
         };
-        for await (const event of events('v1/watch?consistency=stale', { after: this.position, heard })) {
+        const opened = (/** @type {string | null} */ id) => this.#servedBy(id ?? this.#clusterId);
+        const options = { after: this.position, cluster: this.#clusterId, opened, heard };
+        for await (const event of events('v1/watch?consistency=stale', options)) {
           this.cluster.take(event, this.now());
           this.position = event.id ?? this.position;
           if (isFresh && event.id !== null) {
@@ -124,6 +128,15 @@ export class Live {
       await pause(wait);
       wait = Math.min(wait * 2, LONGEST_PAUSE_MILLIS);
     }
+  }
+
+  /** @param {string | null} clusterId the numbers of views start over in another cluster */
+  #servedBy(clusterId) {
+    if (this.#clusterId !== null && clusterId !== this.#clusterId) {
+      this.position = null;
+      this.cluster.forgetChanges();
+    }
+    this.#clusterId = clusterId;
   }
 
   async #remember() {

@@ -2,6 +2,7 @@ package io.groupmembership.node;
 
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.admin.WaitingRoom;
+import io.groupmembership.node.identity.DataLock;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.SecretsFile;
@@ -97,12 +98,15 @@ public final class Main {
         if (clusterFile.isPresent()) {
             NodeIdentity identity = NodeIdentity.load(nodeId, Path.of(clusterFile.get()), dataDirectory);
             checkPlainText(tls, identity.bind());
+            DataLock.take(dataDirectory);
             return identity;
         }
         String host = required("gm.host");
         String bind = setting("gm.bind").orElse("0.0.0.0");
         checkPlainText(tls, bind);
         int basePort = basePort(setting("gm.base-port").orElse(String.valueOf(NodePorts.DEFAULT_BASE)));
+        Volume.prepare(dataDirectory);
+        DataLock.take(dataDirectory);
         Volume volume = Volume.open(dataDirectory, nodeId);
         if (volume.formed().isEmpty()) {
             volume = WaitingRoom.await(dataDirectory, volume, host, bind, NodePorts.ofBase(basePort), tls);

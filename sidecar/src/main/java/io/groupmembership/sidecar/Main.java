@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar;
 
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Variables;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.check.Checker;
@@ -162,6 +163,9 @@ public final class Main {
             out.print(HELP);
             out.flush();
             return ExitCode.LEFT;
+        }
+        for (String warning : Variables.unknown(environment.keySet(), Variables.OF_AGENTS)) {
+            errors.say(warning);
         }
         AgentOptions options;
         try {

@@ -53,6 +53,9 @@ abstract class AgentProcesses {
     Process agent(String... arguments) throws IOException {
         List<String> line = new ArrayList<>(prefix);
         line.addAll(List.of(
+                // a script that starts the tests in the background has SIGINT ignored
+                "env",
+                "--default-signal=INT",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",

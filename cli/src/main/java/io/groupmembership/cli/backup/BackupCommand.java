@@ -77,7 +77,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--server",
             paramLabel = "URL[,URL]",
-            description = "The nodes to ask at their port for clients, which also accepts tokens.")
+            description = "The nodes to ask at their port for clients, which also accepts tokens (default GM_SERVER).")
     private Optional<String> server = Optional.empty();
 
     @Option(
@@ -189,10 +189,12 @@ public final class BackupCommand implements Callable<Integer> {
             }
             return new VolumeBackup(NodeLaunch.ofHome(invocation.home()), volume.get(), timeout);
         }
-        Optional<String> given = admin.or(() -> server);
+        Optional<String> given = admin.or(() -> server)
+                .or(() ->
+                        data.isPresent() || kubernetes.isGiven() ? Optional.empty() : invocation.variable("GM_SERVER"));
         if (given.isPresent()) {
             Connector connector = tls.connector(invocation, Optional.empty());
-            String option = admin.isPresent() ? "--admin" : "--server";
+            String option = admin.isPresent() ? "--admin" : server.isPresent() ? "--server" : "GM_SERVER";
             return new BackupDownload(connector, ServerList.parse(option, given.get(), connector), timeout);
         }
         Optional<KubernetesCluster> remote =

@@ -249,7 +249,7 @@ final class KubernetesCheck {
                     .filter(condition -> condition.type().equals("LimitsApplied")
                             ? condition.status().equals("False")
                             : condition.status().equals("True")
-                                    && List.of("SharedMachine", "Paused", "StrayData", "Refused")
+                                    && List.of("SharedMachine", "Paused", "StrayData", "Refused", "RenewalOverdue")
                                             .contains(condition.type()))
                     // otherwise it repeats why the cluster is not ready
                     .filter(condition -> !condition.type().equals("Refused")

@@ -7,6 +7,7 @@ import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -50,7 +52,15 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
         }
         List<Finding> findings = new ArrayList<>(List.of(Finding.ok(server + " answers")));
         findings.addAll(certificates());
+        raft.ifPresent(state -> Objects.requireNonNullElse(state.warnings(), List.<String>of())
+                .forEach(warning -> findings.add(warning(state.nodeId(), warning))));
         return new Outcome(true, Optional.empty(), raft.map(RaftState::limits).orElse(List.of()), findings);
+    }
+
+    /** The node's text ends with what to do, after a colon. */
+    private static Finding warning(String nodeId, String text) {
+        String[] parts = Table.printable(text).split(": ", 2);
+        return Finding.warning(nodeId + ": " + parts[0], parts.length > 1 ? parts[1] : "see its log");
     }
 
     private Finding failed(CliFailure failure) {
@@ -90,6 +100,8 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
                         state.nodeId() + " makes no progress: for "
                                 + DurationText.age(Duration.ofMillis(stall.millis())) + ", " + stall.reason(),
                         switch (stall.part()) {
+                            case "volume" ->
+                                "don't stop it: gm backup FILE --server URL, and then gm restore FILE --data DIR";
                             case "disk" -> "repair its disk, or replace the node: gm nodes replace " + state.nodeId();
                             case "majority" -> "check the other nodes, their disks, and the network to them";
                             default -> "restart it; kill -QUIT first, to get its threads for a bug report";

@@ -171,7 +171,11 @@ public final class WatchCommand implements Callable<Integer> {
                 Json.read(data, JsonNode.class).has("members")
                         ? ChangeLine.of(Json.read(data, View.class))
                         : "snapshot   " + event.data();
-            case "reset" -> "reset: some events are lost, starting over";
+            case "reset" ->
+                "reset: some events are lost, starting over"
+                        + (Json.read(data, JsonNode.class).has("members")
+                                ? "   " + ChangeLine.of(Json.read(data, View.class))
+                                : "");
             default -> event.type() + "   " + event.data();
         };
     }

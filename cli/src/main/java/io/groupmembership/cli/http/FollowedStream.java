@@ -84,6 +84,11 @@ public final class FollowedStream {
         }
 
         @Override
+        public void otherCluster() {
+            remarks.accept("this is another cluster than before: starting over");
+        }
+
+        @Override
         public void read(InputStream body) throws IOException {
             EventStream source = new EventStream(body);
             while (!stream.isStopped()) {

@@ -19,6 +19,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,7 +55,10 @@ public final class KvWatchCommand implements Callable<Integer> {
     @Option(names = "--events", paramLabel = "N", description = "Stop after this many lines.")
     private long events = Long.MAX_VALUE;
 
-    private final Map<String, Long> shownVersions = new HashMap<>();
+    private final Map<String, Shown> shownVersions = new HashMap<>();
+
+    /** In another cluster, the same version may have another value. */
+    private record Shown(long version, int valueHash) {}
 
     /** Keys that were shown before a reset, and not listed since. */
     private final Set<String> unconfirmed = new TreeSet<>();
@@ -129,8 +133,8 @@ public final class KvWatchCommand implements Callable<Integer> {
 
     private void put(Keys.Key put) {
         unconfirmed.remove(put.key());
-        Long before = shownVersions.put(put.key(), put.version());
-        if (before == null || before != put.version()) {
+        Shown now = new Shown(put.version(), Objects.hash(put.value(), put.valueBase64()));
+        if (!now.equals(shownVersions.put(put.key(), now))) {
             show(
                     new Line("put", put.key(), put.version(), put.value(), put.valueBase64()),
                     "put      " + put.key() + "   version " + put.version() + "   " + ValueText.of(put));

@@ -8,6 +8,7 @@ import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.protocol.cluster.PrivateDirectory;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
 import java.net.URI;
@@ -264,9 +265,9 @@ public record ClusterDirectory(Path path) {
         for (ClusterFile.Node node : cluster.nodes()) {
             refuseLeftovers(nodeDirectory(node.nodeId()));
         }
-        Files.createDirectories(path.resolve("logs"));
+        Files.createDirectories(PrivateDirectory.create(path).resolve("logs"));
         for (ClusterFile.Node node : cluster.nodes()) {
-            Files.createDirectories(nodeDirectory(node.nodeId()));
+            PrivateDirectory.create(nodeDirectory(node.nodeId()));
             VolumeIdentity identity = new VolumeIdentity(
                     VolumeIdentity.FORMAT, cluster.clusterId(), node.nodeId(), node.peerId(), restored.orElse(null));
             write(identityFile(node.nodeId()), identity);

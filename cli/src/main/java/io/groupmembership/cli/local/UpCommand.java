@@ -5,6 +5,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -99,6 +100,7 @@ public final class UpCommand implements Callable<Integer> {
         NodeLaunch launch =
                 NodeLaunch.ofHome(invocation.home()).with(FIRST_COMPILER).with(javaOptions());
         refuseIfRunning(directory);
+        new RestoredDirectory(directory.path()).refuseIfUnfinished();
         UpPlan plan = UpPlan.decide(directory.read(), directory.timing(), nodes, basePort, fast);
         List<ClusterFile.Node> places = plan.places(directory);
         if (!plan.isNew()) {
@@ -110,10 +112,10 @@ public final class UpCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.ERROR, PortCheck.message(taken, plan.isNew()));
         }
         NextSteps nextSteps = new NextSteps(directory, invocation.defaultDataDirectory(), invocation.command());
+        PrivateDirectory.create(directory.path());
         if (detach) {
             return new DetachedUp(invocation, directory, nextSteps, readyTimeout).run(options(plan));
         }
-        Files.createDirectories(directory.path());
         try (FileChannel lockFile =
                         FileChannel.open(directory.lockFile(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock lock = lockFile.tryLock()) {

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.ClusterHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -53,7 +54,8 @@ final class UiRelay implements AutoCloseable {
 
     private static final String COOKIE = "gm-ui";
     private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost)(:\\d+)?");
-    private static final List<String> REQUEST_HEADERS = List.of("Accept", "If-None-Match", "Last-Event-ID");
+    private static final List<String> REQUEST_HEADERS =
+            List.of("Accept", "If-None-Match", "Last-Event-ID", ClusterHeader.NAME);
 
     /** Headers that apply to one connection only, so they must not be forwarded. */
     private static final Set<String> OF_CONNECTION =

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -64,6 +65,41 @@ final class BackupCommandTest {
         List<String> all = new ArrayList<>(List.of("restore", "-", "--data", directory + "/new"));
         all.addAll(List.of(more));
         return GmRun.withInput("", BACKUP, all.toArray(String[]::new));
+    }
+
+    @Test
+    void anEmptyDirectoryIsFilledInPlaceAndKeepsItsMode() throws Exception {
+        Path target = directory.resolve("new");
+        Files.createDirectories(target.resolve("lost+found"));
+        Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwxr-x---"));
+        Object inode = Files.getAttribute(target, "unix:ino");
+        Path theirs = Files.createDirectory(directory.resolve("new.restoring"));
+
+        assertThat(restore().exitCode()).isZero();
+
+        assertThat(Files.getAttribute(target, "unix:ino")).isEqualTo(inode);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
+                .isEqualTo("rwxr-x---");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target.resolve("node-1"))))
+                .isEqualTo("rwx------");
+        assertThat(List.of(theirs, target.resolve("lost+found"), target.resolve("cluster.json")))
+                .allMatch(Files::exists);
+        assertThat(target.resolve(".gm-restoring")).doesNotExist();
+    }
+
+    @Test
+    void anInterruptedRestoreStartsOverUnlessANodeHasUsedItsFiles() throws Exception {
+        Path target = directory.resolve("new");
+        Files.createDirectories(target.resolve(".gm-restoring/files/node-2"));
+        Files.writeString(target.resolve(".gm-restoring/moving"), "node-1\nnode-2\ncluster.json\n");
+        Path used = Files.createDirectories(target.resolve("node-1/raft"));
+        assertThat(restore().err()).contains("is not empty");
+        Files.delete(used);
+
+        assertThat(restore().exitCode()).isZero();
+
+        assertThat(target.resolve("node-1/restore.gmbackup")).hasContent(BACKUP);
+        assertThat(target.resolve(".gm-restoring")).doesNotExist();
     }
 
     @Test

@@ -63,6 +63,11 @@ public record HostPort(String host, int port) {
         return port;
     }
 
+    /** Whether a host is an IP address, and not a name. */
+    public static boolean isAddress(String host) {
+        return isIpv4(host) || isIpv6(host);
+    }
+
     private static boolean isIpv6(String text) {
         boolean shape = text.indexOf(':') >= 0
                 && text.length() <= 64

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +113,11 @@ public final class PolicyFile implements Authority {
             if (Files.exists(lastGood) && Files.readString(lastGood).equals(good)) {
                 return;
             }
-            Path written = Files.writeString(lastGood.resolveSibling(lastGood.getFileName() + ".new"), good);
+            Path written = lastGood.resolveSibling(lastGood.getFileName() + ".new");
+            Files.deleteIfExists(written);
+            Files.createFile(
+                    written, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.writeString(written, good);
             Files.move(written, lastGood, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.warn("the policy can't be saved to {} for the next start: {}", lastGood, e.toString());

@@ -41,6 +41,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -117,8 +118,8 @@ class AdminRoutes {
     }
 
     /**
-     * Handles a request to form a node that is already formed: a repeated request changes nothing, and any other is
-     * refused.
+     * Handles a request to form a node that is already formed: a repeated request can only lower the size that the
+     * node waits for, and any other is refused.
      */
     private CompletableFuture<?> form(RoutingContext http) {
         FormRequest request = CollectedBody.json(http, FormRequest.class);
@@ -127,6 +128,7 @@ class AdminRoutes {
         FormRequests.wanted(volume, request).ifPresent(formation -> {
             throw new IllegalStateException("a running node is already formed");
         });
+        administration.settleFor(Objects.requireNonNull(request.minimumPeers()));
         return CompletableFuture.completedFuture(replica.status().state());
     }
 

@@ -1,5 +1,6 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.HostPort;
@@ -52,7 +53,8 @@ class AdminServer {
                     .listen());
         } catch (CompletionException e) {
             String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
-            throw new IllegalStateException("the admin port " + at + " can't be opened: " + why, e);
+            throw new IdentityException("the admin port " + at + " can't be opened (" + why
+                    + "): stop the program that listens there, or give the node other ports");
         }
     }
 

@@ -6,7 +6,9 @@ import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.identity.VolumeOwner;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.raft.storage.StoppedVolume;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
 import io.vertx.core.Context;
@@ -17,6 +19,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -88,12 +91,46 @@ final class BackupRoute {
     /** Leaves the last part to the caller: a client that has it may ask for the next backup at once. */
     private Future<Buffer> send(HttpServerResponse response) {
         try {
-            return Future.succeededFuture(sendAllButTheEnd(response));
+            return Future.succeededFuture(
+                    replica.lostVolume().isPresent() ? sendLastCopy(response) : sendAllButTheEnd(response));
         } catch (IOException | RuntimeException e) {
             return Future.failedFuture(e);
         } finally {
             busy.set(false);
         }
+    }
+
+    /** There is no place for a file, but the state no longer changes. */
+    private Buffer sendLastCopy(HttpServerResponse response) {
+        VolumeOwner owner = new VolumeOwner(
+                identity.self().nodeId(),
+                identity.clusterId(),
+                identity.cluster().name());
+        response.putHeader("Content-Type", "application/octet-stream").setChunked(true);
+        OutputStream body = new OutputStream() {
+            @Override
+            public void write(int value) {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                await(response.write(Buffer.buffer(length).appendBytes(bytes, offset, length)));
+            }
+        };
+        return replica.read(state -> {
+            try (OutputStream out = new BufferedOutputStream(body, PART_BYTES)) {
+                StoppedVolume.write(owner, state, System.currentTimeMillis(), out);
+                return Buffer.buffer();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** The idle timeout of the connection limits this wait. */
+    private static void await(Future<Void> written) {
+        written.toCompletionStage().toCompletableFuture().join();
     }
 
     /** Holds one part in memory at a time. The file is gone when this ends, however it does. */
@@ -106,11 +143,7 @@ final class BackupRoute {
                 response.putHeader("Content-Type", "application/octet-stream")
                         .putHeader("Content-Length", String.valueOf(part.length() + header.snapshotBytes()));
                 for (byte[] next = in.readNBytes(PART_BYTES); next.length > 0; next = in.readNBytes(PART_BYTES)) {
-                    // the idle timeout of the connection limits this wait
-                    response.write(part)
-                            .toCompletionStage()
-                            .toCompletableFuture()
-                            .join();
+                    await(response.write(part));
                     part = Buffer.buffer(next);
                 }
             }

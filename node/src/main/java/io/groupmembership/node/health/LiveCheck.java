@@ -24,7 +24,8 @@ class LiveCheck implements HealthCheck {
     public HealthCheckResponse call() {
         String role = replica.status().state().role();
         return HealthCheckResponse.named("raft")
-                .status(!role.equals("closed"))
+                // a restart would end the last copy of the state
+                .status(!role.equals("closed") || replica.lostVolume().isPresent())
                 .withData("role", role)
                 .build();
     }

@@ -16,6 +16,7 @@ import org.eclipse.microprofile.health.Readiness;
 
 /**
  * A node is ready if the cluster is formed, and the node knows the leader, has caught up with it, and makes progress.
+ * The other nodes must have reached it too, because a drain takes the next node once this one is ready.
  * Whether it counts as live is reported, but not required: a node that keeps restarting can serve clients long before
  * it is given members. The answer comes from the node's own state, because a probe must not wait for a majority.
  */
@@ -39,11 +40,16 @@ class ReadyCheck implements HealthCheck {
         Optional<NodeRecord> known =
                 stall == null ? replica.read(own) : replica.readAtOnce(own).flatMap(Function.identity());
         HealthCheckResponseBuilder answer = HealthCheckResponse.named("cluster")
-                .status(stall == null && status.ready() && known.isPresent() && replica.servesClients())
+                .status(stall == null
+                        && status.ready()
+                        && known.isPresent()
+                        && replica.servesClients()
+                        && replica.isReachable())
                 .withData("role", status.state().role())
                 .withData("leader", status.leaderNodeId().orElse(""))
                 .withData("caughtUp", status.ready())
-                .withData("formed", replica.servesClients());
+                .withData("formed", replica.servesClients())
+                .withData("reachable", replica.isReachable());
         if (stall != null) {
             answer.withData("stalled", stall.reason());
         }

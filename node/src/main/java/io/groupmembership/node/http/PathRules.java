@@ -1,17 +1,26 @@
 package io.groupmembership.node.http;
 
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks the syntax of paths. A valid path means the same before and after decoding and normalizing, so it can't reach
  * a resource other than the one it seems to name: no {@code .} or {@code ..} segment and no empty one, no encoded
  * slash, backslash, dot or control character, no path parameters (RFC 3986, sections 3.3 and 6.2.2).
+ *
+ * <p>Only a key may have encoded slashes, as generated clients send them. It is the rest of the path, so they can't move
+ * any other name.
  */
 public final class PathRules {
+    private static final Pattern BEFORE_KEY =
+            Pattern.compile("/v1/namespaces/[^/%]+(/groups/[^/%]+/(if-leader|if-owner/[^/%]+)/[^/%]+)?/kv/");
+
     private PathRules() {}
 
     /** What is wrong with a path as sent, without the query; a phrase that follows "the path". */
-    public static Optional<String> problem(String path) {
+    public static Optional<String> problem(String sent) {
+        String path = sent.indexOf('%') < 0 ? sent : withSlashesOfKey(sent);
         int length = path.length();
         if (length == 0 || path.charAt(0) != '/') {
             return Optional.of("must begin with a slash");
@@ -52,6 +61,11 @@ public final class PathRules {
             }
         }
         return Optional.empty();
+    }
+
+    private static String withSlashesOfKey(String path) {
+        Matcher before = BEFORE_KEY.matcher(path);
+        return before.lookingAt() ? path.replace("%2F", "/").replace("%2f", "/") : path;
     }
 
     private static boolean isDotSegment(String path, int start) {

@@ -69,6 +69,9 @@ public class RequestGate {
         } else if (shutdown.hasBegun() && isApi(http)) {
             http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             ProblemResponses.send(http, Problems.shuttingDown());
+        } else if (replica.lostVolume().isPresent() && isApi(http) && !isRaftState(http) && !isBackup(http)) {
+            ProblemResponses.send(
+                    http, Problems.unavailable(replica.lostVolume().orElseThrow()));
         } else if (!replica.servesClients() && isApi(http) && !isRaftState(http)) {
             ProblemResponses.send(
                     http, Problems.unavailable("the cluster is being formed or recovered: this node can't answer yet"));
@@ -106,6 +109,10 @@ public class RequestGate {
     /** Served even before the cluster is formed, to help find out why it is not. */
     private static boolean isRaftState(RoutingContext http) {
         return http.request().path().equals("/v1/raft");
+    }
+
+    private static boolean isBackup(RoutingContext http) {
+        return http.request().path().equals("/v1/backup");
     }
 
     private static boolean isApi(RoutingContext http) {

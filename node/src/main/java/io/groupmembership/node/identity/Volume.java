@@ -3,6 +3,7 @@ package io.groupmembership.node.identity;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.PrivateDirectory;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
@@ -35,9 +36,27 @@ public record Volume(
     static final int FORMAT = 1;
 
     /** Files that an empty volume may have: from the file system, or from an interrupted write by a node. */
-    private static final Set<String> NOTHING = Set.of("lost+found", FILE_NAME + DurableFile.DRAFT);
+    private static final Set<String> NOTHING = Set.of("lost+found", DataLock.FILE_NAME, FILE_NAME + DurableFile.DRAFT);
 
     private static final Set<String> RESTORED = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
+
+    /**
+     * Creates the directory if it is missing, for its owner alone. Writes nothing into it.
+     *
+     * @throws IdentityException if it has data that is not a node's
+     */
+    public static void prepare(Path dataDirectory) {
+        try {
+            PrivateDirectory.create(dataDirectory);
+            if (!Files.exists(dataDirectory.resolve(FILE_NAME))) {
+                refuseLeftovers(
+                        dataDirectory, NodeIdentity.restoreFile(dataDirectory).isPresent() ? RESTORED : Set.of());
+            }
+        } catch (IOException e) {
+            throw new IdentityException(
+                    "the data directory " + dataDirectory + " can't be read or created: " + e.getMessage());
+        }
+    }
 
     /**
      * Reads the file, or creates it if the volume is empty or comes from gm restore.
@@ -48,10 +67,9 @@ public record Volume(
         Path file = dataDirectory.resolve(FILE_NAME);
         try {
             if (!Files.exists(file)) {
-                Files.createDirectories(dataDirectory);
-                Optional<RestoreFile> restore = NodeIdentity.restoreFile(dataDirectory);
-                refuseLeftovers(dataDirectory, restore.isPresent() ? RESTORED : Set.of());
-                restore.map(Volume::of)
+                prepare(dataDirectory);
+                NodeIdentity.restoreFile(dataDirectory)
+                        .map(Volume::of)
                         .orElseGet(() -> new Volume(FORMAT, nodeId, nodeId + "." + UUID.randomUUID(), null, null))
                         .write(dataDirectory);
             }

@@ -57,7 +57,9 @@ public final class DivisionStatus {
             RaftState.@Nullable Contents contents,
             RaftState.@Nullable Stall stall,
             List<String> settlingNodes,
-            List<RaftState.Limit> limits) {
+            List<RaftState.Limit> limits,
+            Optional<Integer> awaitedPeers,
+            List<String> warnings) {
         DivisionInfo info = division.getInfo();
         Optional<TermIndex> last = lastEntry(division);
         Optional<String> leader = Optional.ofNullable(info.getLeaderId()).map(PeerNames::nodeId);
@@ -84,7 +86,9 @@ public final class DivisionStatus {
                 contents,
                 stall,
                 settlingNodes.isEmpty() ? null : settlingNodes,
-                limits);
+                limits,
+                awaitedPeers.orElse(null),
+                warnings.isEmpty() ? null : warnings);
         return new RaftStatus(state, leader, standing(division, caughtUp).ready());
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +31,19 @@ final class FormationGate {
         return open;
     }
 
+    /** Empty once the gate is open. */
+    Optional<Integer> awaitedPeers() {
+        return open ? Optional.empty() : Optional.of(minimumPeers);
+    }
+
     /** Records the size of a configuration that is committed or in progress, without the peers that it replaces. */
     void see(int peers) {
-        if (open || peers < minimumPeers) {
+        see(peers, minimumPeers);
+    }
+
+    /** @param enough the intended size, which may have been corrected since this node was formed */
+    void see(int peers, int enough) {
+        if (open || peers < enough) {
             return;
         }
         open = true;

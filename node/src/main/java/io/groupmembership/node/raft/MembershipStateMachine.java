@@ -13,6 +13,7 @@ import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.ratis.AgreedConfiguration;
 import io.groupmembership.node.raft.ratis.CommitUrgency;
+import io.groupmembership.node.raft.ratis.FirstContact;
 import io.groupmembership.node.raft.ratis.LogPurge;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
@@ -90,6 +91,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         boolean isFitToLead();
 
+        FirstContact contact();
+
         StateSize capacity();
 
         /** There is a new leader, perhaps this node. */
@@ -131,6 +134,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public LogPosition position(RaftServer.Division division) {
         return DivisionStatus.position(division);
+    }
+
+    @Override
+    public FirstContact contact() {
+        return events.contact();
     }
 
     @Override

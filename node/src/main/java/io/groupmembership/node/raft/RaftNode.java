@@ -25,6 +25,7 @@ import io.groupmembership.node.raft.commit.GroupCommit.CommitFigures;
 import io.groupmembership.node.raft.commit.ReadRounds;
 import io.groupmembership.node.raft.progress.Part;
 import io.groupmembership.node.raft.progress.Watchdog;
+import io.groupmembership.node.raft.ratis.FirstContact;
 import io.groupmembership.node.raft.ratis.Reconnection;
 import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.FullException;
@@ -35,6 +36,7 @@ import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import io.groupmembership.node.raft.storage.RaftVolume;
+import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import java.io.IOException;
@@ -88,6 +90,9 @@ public final class RaftNode implements Replica {
      */
     private static final int LOOKS_FOR_A_LEADER = 30;
 
+    /** How many looks in a row must miss a file: one may fall into a rename. */
+    private static final int LOOKS_FOR_FILES = 3;
+
     /** How long the answer to a recovery has to reach its caller. */
     private static final long ANSWER_MILLIS = 300;
 
@@ -105,6 +110,8 @@ public final class RaftNode implements Replica {
     private final FormationGate formation;
     private final ProvenIncarnation proven;
     private final RaftVolume volume;
+    private final FirstContact contact;
+    private final NodeWarnings warnings;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
     private final Watchdog watchdog = new Watchdog();
@@ -115,6 +122,13 @@ public final class RaftNode implements Replica {
     private volatile boolean stopping;
     private volatile boolean caughtUp;
     private volatile List<String> settlingNodes = List.of();
+
+    private volatile Optional<Loss> loss = Optional.empty();
+
+    /** Used only by the scheduler's thread. */
+    private int looksWithoutFiles;
+
+    private record Loss(String reason, long sinceNanos) {}
 
     /** What this node tells the others: {@link #formats}, or less while it adds a peer. */
     private volatile FormatSupport reportedFormats;
@@ -163,12 +177,16 @@ public final class RaftNode implements Replica {
         this.formation = new FormationGate(identity.dataDirectory(), identity.minimumPeers());
         this.proven = new ProvenIncarnation(identity.dataDirectory());
         this.volume = new RaftVolume(identity, RaftSettings.storage(identity));
+        this.contact = new FirstContact(HostPort.isAddress(identity.self().host()), System::nanoTime);
+        this.warnings = NodeWarnings.ofThisProcess(settings, identity);
         this.epochReached = identity.recoveryEpoch() == 0;
     }
 
     /** Starts the server. Ends the process if the volume is damaged, or belongs to another peer. */
     public void start() {
         endInsteadOfRatis();
+        warnings.refresh();
+        warnings.all().forEach(LOG::warn);
         try {
             volume.beforeStart();
             startServer();
@@ -243,7 +261,7 @@ public final class RaftNode implements Replica {
         running = new Running(server, division, sender, commit, link, questions, reads);
         watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));
         var _ = scheduler.scheduleWithFixedDelay(
-                new CapacityPoll(division, questions, identity.dataDirectory(), budget),
+                new CapacityPoll(division, questions, identity.dataDirectory(), budget, contact),
                 0,
                 CapacityPoll.PERIOD.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -252,8 +270,40 @@ public final class RaftNode implements Replica {
     }
 
     private void note() {
+        Optional<String> missing = stopping ? Optional.empty() : volume.missing();
+        looksWithoutFiles = missing.isPresent() ? looksWithoutFiles + 1 : 0;
+        if (looksWithoutFiles == LOOKS_FOR_FILES) {
+            stopWithoutFiles(missing.orElseThrow());
+        }
+        if (missing.isPresent() || stopping) {
+            return;
+        }
+        warnings.refresh();
         proven.note(holder.read(MembershipState::lastIncarnation));
         division().ifPresent(this::noteReached);
+    }
+
+    /** Acknowledges nothing more. The only node of a cluster stays up, so that its state can be backed up. */
+    private void stopWithoutFiles(String missing) {
+        Running now = running;
+        if (now == null || now.division.getRaftConf().getAllPeers().size() > 1) {
+            processEnd.end(
+                    ProcessEnd.EXIT_STORAGE,
+                    missing + ", so this node can't keep what it acknowledges. "
+                            + RaftVolume.advice(identity.self().nodeId()));
+            return;
+        }
+        stopping = true;
+        String reason = missing + ", and this node has the last copy of the state in memory: back it up before it ends";
+        loss = Optional.of(new Loss(reason, System.nanoTime()));
+        LOG.error(
+                "{}, with gm backup FILE --admin {}",
+                reason,
+                new HostPort(identity.self().host(), identity.self().adminPort()));
+        watchdog.close();
+        now.commit.close();
+        // not on this thread, which may be one that the server waits for
+        Thread.ofPlatform().name("raft-close").daemon().start(() -> close(now));
     }
 
     /** Records how far the log has come. Ratis considers an entry committed only after it was flushed here too. */
@@ -322,6 +372,9 @@ public final class RaftNode implements Replica {
     private final class Events implements MembershipStateMachine.Events {
         @Override
         public void broken(String what, @Nullable Throwable cause) {
+            if (!stopping && running != null) {
+                volume.missing().ifPresent(RaftNode.this::stopWithoutFiles);
+            }
             if (!stopping) {
                 LOG.error("{}; this node is stopping and must be restarted", what, cause);
                 processEnd.end(ProcessEnd.EXIT_BROKEN, what + (cause == null ? "" : ": " + root(cause)));
@@ -339,6 +392,11 @@ public final class RaftNode implements Replica {
         @Override
         public boolean isFitToLead() {
             return watchdog.isFitToLead();
+        }
+
+        @Override
+        public FirstContact contact() {
+            return contact;
         }
 
         @Override
@@ -376,7 +434,7 @@ public final class RaftNode implements Replica {
         stopping = true;
         watchdog.close();
         Running now = running;
-        if (now == null) {
+        if (now == null || loss.isPresent()) {
             return;
         }
         now.commit.close();
@@ -384,13 +442,7 @@ public final class RaftNode implements Replica {
             LeadershipTransfer.away(now.server, now.division, limit);
         }
         noteReached(now.division);
-        try {
-            now.questions.close();
-            now.sender.close();
-            now.server.close();
-        } catch (IOException e) {
-            LOG.warn("the Raft server did not close cleanly: {}", e.toString());
-        }
+        close(now);
         scheduler.shutdownNow();
         try {
             if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
@@ -398,6 +450,16 @@ public final class RaftNode implements Replica {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void close(Running now) {
+        try {
+            now.questions.close();
+            now.sender.close();
+            now.server.close();
+        } catch (IOException e) {
+            LOG.warn("the Raft server did not close cleanly: {}", e.toString());
         }
     }
 
@@ -535,9 +597,34 @@ public final class RaftNode implements Replica {
                 now.division,
                 caughtUp,
                 contents.orElse(null),
-                watchdog.stall().orElse(null),
+                loss.map(lost -> new RaftState.Stall(
+                                Part.VOLUME.word(),
+                                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lost.sinceNanos),
+                                lost.reason))
+                        .or(watchdog::stall)
+                        .orElse(null),
                 settlingNodes,
-                budget.limits());
+                budget.limits(),
+                formation.awaitedPeers(),
+                warnings.all());
+    }
+
+    @Override
+    public boolean isReachable() {
+        // otherwise all nodes could be waiting after they have started together
+        return contact.isMade() || standing().leads();
+    }
+
+    @Override
+    public Optional<String> lostVolume() {
+        return loss.map(Loss::reason);
+    }
+
+    /** Serves clients if the configuration has so many peers. */
+    public void settleFor(int peers) {
+        division()
+                .ifPresent(here ->
+                        formation.see(here.getRaftConf().getCurrentPeers().size(), peers));
     }
 
     /** Sets the nodes that {@link #status} reports as settling. */

@@ -11,6 +11,9 @@ final class WatchRequest {
     /** The position of a new watcher. */
     static final long NOTHING = -1;
 
+    /** A position that no cluster reaches, so the watcher gets a reset. */
+    static final long UNKNOWN = Long.MAX_VALUE;
+
     private static final int MAX_DIGITS = 18;
 
     private WatchRequest() {}
@@ -27,7 +30,7 @@ final class WatchRequest {
         if (text.isEmpty() || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             throw Problems.invalidHeader(LAST_EVENT_ID, "must be the id of an event of this stream, which is a number");
         }
-        return text.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(text);
+        return text.length() > MAX_DIGITS ? UNKNOWN : Long.parseLong(text);
     }
 
     /** Like {@link #position}, for a stream of keys. A client that was sent an empty id may send that back. */

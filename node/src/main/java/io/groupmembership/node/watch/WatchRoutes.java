@@ -19,8 +19,10 @@ import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.Quota;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.watch.CatchUps.CatchUpAnswer;
+import io.groupmembership.protocol.ClusterHeader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -50,6 +52,7 @@ public class WatchRoutes {
     private final AccessGuard guard;
     private final int mostWatchers;
     private final Quota streams;
+    private final String clusterId;
 
     WatchRoutes(
             Replica replica,
@@ -60,7 +63,9 @@ public class WatchRoutes {
             WatchStats stats,
             AccessGuard guard,
             NodeSettings settings,
+            NodeIdentity identity,
             HttpMemory memory) {
+        this.clusterId = identity.cluster().clusterId();
         this.streams = memory.streams();
         this.guard = guard;
         this.replica = replica;
@@ -112,6 +117,9 @@ public class WatchRoutes {
 
     private void watch(RoutingContext http, Watched watched) {
         long position = WatchRequest.position(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
+        if (!continuesHere(http) && position != WatchRequest.NOTHING) {
+            position = WatchRequest.UNKNOWN;
+        }
         boolean stale = Reads.isStale(http);
         takePlace(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
@@ -127,6 +135,14 @@ public class WatchRoutes {
                     .onSuccess(reached -> watcher.begin())
                     .onFailure(failure -> watcher.caughtUp(new CatchUpAnswer.Failed(failure)));
         }
+    }
+
+    /** Names this cluster in the response. False if the client's last event was from another one. */
+    private boolean continuesHere(RoutingContext http) {
+        http.response().putHeader(ClusterHeader.NAME, clusterId);
+        return RequestHeaders.single(http.request(), ClusterHeader.NAME)
+                .map(sent -> sent.strip().equalsIgnoreCase(clusterId))
+                .orElse(true);
     }
 
     private void watchPrefix(RoutingContext http) {
@@ -145,6 +161,9 @@ public class WatchRoutes {
         KeyParameters.refuseMistakenConditions(http);
         KeyPosition position =
                 WatchRequest.keyPosition(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
+        if (!continuesHere(http)) {
+            position = KeyPosition.NONE;
+        }
         boolean stale = Reads.isStale(http);
         takePlace(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();

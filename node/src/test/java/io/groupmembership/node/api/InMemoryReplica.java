@@ -287,6 +287,9 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
+    public void settleFor(int peers) {}
+
+    @Override
     public CompletableFuture<RaftState> recover(long recoveryEpoch) {
         return CompletableFuture.failedFuture(new RefusedException("this node has no volume"));
     }

@@ -79,6 +79,15 @@ class KeyWatchApiTest {
     }
 
     @Test
+    void theSlashesOfAKeyMayBeEncoded() {
+        Stream stream = watch("/a%2Fb?watch=true");
+
+        apply(put("a/b", ""));
+
+        awaitEvents(stream, "reset", "synced", "put");
+    }
+
+    @Test
     void aWatcherOfAPrefixResumesAfterItsLastEvent() {
         Stream first = watch("?watch=true&prefix=a/");
         apply(put("a/1", ""));
@@ -204,7 +213,10 @@ class KeyWatchApiTest {
     }
 
     private static void awaitEvents(Stream stream, String... types) {
-        await().atMost(LIMIT).until(() -> stream.events.size() >= types.length);
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(stream.events)
+                        .as("ended: %s, comments: %d", stream.ended, stream.comments)
+                        .hasSizeGreaterThanOrEqualTo(types.length));
         assertThat(stream.types()).containsExactly(types);
     }
 

@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -73,6 +75,7 @@ final class HttpListener implements Closeable {
     private final Duration answerLimit;
     private final Handler handler;
     private final Map<Socket, Long> deadlinesNanos = new ConcurrentHashMap<>();
+    private final Queue<Socket> refused = new ConcurrentLinkedQueue<>();
 
     /**
      * Binds the port and starts to serve. Port 0 means any free port.
@@ -102,15 +105,35 @@ final class HttpListener implements Closeable {
                 if (deadlinesNanos.size() < mostConnections) {
                     begin(connection);
                 } else {
-                    connection.close();
+                    refuse(connection);
                 }
             } catch (SocketTimeoutException e) {
-                // time for a regular check
+                endRefused();
             } catch (IOException e) {
                 // closed, or the client has already disconnected, or too many open files
                 LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
             }
             cutOffWhatIsOver();
+        }
+    }
+
+    /** Needs no thread: the answer fits the buffer of a new socket. */
+    private void refuse(Socket connection) {
+        try {
+            HttpAnswer answer = new HttpAnswer(connection.getOutputStream());
+            answer.with("Retry-After", "1")
+                    .refuse(
+                            429,
+                            "overloaded",
+                            "this port serves at most " + mostConnections + " connections at a time");
+            connection.shutdownOutput();
+        } catch (IOException e) {
+            // the client has gone
+        }
+        // closing it before its request has arrived would reset it, and the answer would be lost
+        refused.add(connection);
+        if (refused.size() > BACKLOG) {
+            end(refused.remove());
         }
     }
 
@@ -120,6 +143,12 @@ final class HttpListener implements Closeable {
             daemon(() -> serve(connection), "http-connection").start();
         } catch (OutOfMemoryError e) {
             // can't create a thread at the moment
+            end(connection);
+        }
+    }
+
+    private void endRefused() {
+        for (Socket connection = refused.poll(); connection != null; connection = refused.poll()) {
             end(connection);
         }
     }
@@ -137,8 +166,8 @@ final class HttpListener implements Closeable {
         try {
             connection.setSoTimeout((int) HEAD_LIMIT.toMillis());
             PushbackInputStream in = new PushbackInputStream(connection.getInputStream(), LONGEST_HEAD);
-            Optional<Request> request = read(in);
-            if (request.isPresent()) {
+            Optional<String> head = read(in);
+            if (head.isPresent()) {
                 deadlinesNanos.replace(connection, System.nanoTime() + answerLimit.toNanos());
                 connection.setSoTimeout(0);
                 connection.setTcpNoDelay(true);
@@ -146,7 +175,7 @@ final class HttpListener implements Closeable {
                         connection.getOutputStream(),
                         in,
                         limit -> deadlinesNanos.replace(connection, System.nanoTime() + limit.toNanos()));
-                handler.serve(request.get(), answer);
+                answer(head.get(), answer);
                 answer.end();
                 connection.shutdownOutput();
                 // unread data would reset the connection, and the answer would be lost
@@ -161,6 +190,19 @@ final class HttpListener implements Closeable {
         }
     }
 
+    private void answer(String head, HttpAnswer answer) throws IOException {
+        if (!head.endsWith("\r\n\r\n")) {
+            answer.refuse(431, "headers-too-large", "the headers must have at most " + LONGEST_HEAD + " bytes");
+            return;
+        }
+        Optional<Request> request = parse(head);
+        if (request.isPresent()) {
+            handler.serve(request.get(), answer);
+        } else {
+            answer.refuse(400, "invalid", "this is not a request of HTTP/1.1");
+        }
+    }
+
     private void end(Socket connection) {
         deadlinesNanos.remove(connection);
         try {
@@ -170,8 +212,8 @@ final class HttpListener implements Closeable {
         }
     }
 
-    /** Reads the head of a request; empty if it is invalid or too long. */
-    private static Optional<Request> read(PushbackInputStream in) throws IOException {
+    /** Reads the head of a request, or the first part of one that is too long; empty if the client gives up. */
+    private static Optional<String> read(PushbackInputStream in) throws IOException {
         byte[] head = new byte[LONGEST_HEAD];
         int length = 0;
         while (length < head.length) {
@@ -184,10 +226,10 @@ final class HttpListener implements Closeable {
             if (text.contains("\r\n\r\n")) {
                 int end = text.indexOf("\r\n\r\n") + 4;
                 in.unread(head, end, length - end);
-                return parse(text.substring(0, end));
+                return Optional.of(text.substring(0, end));
             }
         }
-        return Optional.empty();
+        return Optional.of(new String(head, StandardCharsets.ISO_8859_1));
     }
 
     /** Parses the head of a request; empty if it is invalid. */
@@ -221,5 +263,6 @@ final class HttpListener implements Closeable {
             // the port is closed anyway
         }
         deadlinesNanos.keySet().forEach(this::end);
+        endRefused();
     }
 }

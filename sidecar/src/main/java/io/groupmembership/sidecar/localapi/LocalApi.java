@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.cluster.ClusterJson;
@@ -92,7 +93,7 @@ public final class LocalApi implements Closeable {
             switch (request.path()) {
                 case "/v1/self" -> self.get(request.query(), answer);
                 case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, call -> passView(answer, call));
-                default -> passWatch(request.lastEventId(), answer);
+                default -> passWatch(request, answer);
             }
         }
     }
@@ -180,7 +181,13 @@ public final class LocalApi implements Closeable {
                         reason.orElse("no node can answer for the group at the moment"));
     }
 
-    private void passWatch(Optional<String> lastEventId, HttpAnswer answer) throws IOException {
+    private void passWatch(HttpListener.Request request, HttpAnswer answer) throws IOException {
+        Optional<String> lastEventId = request.lastEventId();
+        Optional<String> cluster = request.header(ClusterHeader.NAME);
+        if (!cluster.map(id -> id.matches("[0-9A-Fa-f-]{36}")).orElse(true)) {
+            answer.refuse(400, "invalid", ClusterHeader.NAME + " must be the id of a cluster");
+            return;
+        }
         if (!lastEventId.map(LocalApi::isViewNumber).orElse(true)) {
             answer.refuse(400, "invalid", "Last-Event-ID must be the number of a view");
             return;
@@ -191,7 +198,11 @@ public final class LocalApi implements Closeable {
             return;
         }
         try {
-            forward(NodeRequest.watch(path.watch(), lastEventId.orElse(null)), answer, call -> relay(answer, call));
+            NodeRequest watch = NodeRequest.watch(path.watch(), lastEventId.orElse(null));
+            forward(
+                    cluster.map(id -> watch.with(ClusterHeader.NAME, id)).orElse(watch),
+                    answer,
+                    call -> relay(answer, call));
         } finally {
             watches.release();
         }
@@ -218,6 +229,7 @@ public final class LocalApi implements Closeable {
             answer.pass(call, "application/problem+json");
             return;
         }
+        call.header(ClusterHeader.NAME).ifPresent(id -> answer.with(ClusterHeader.NAME, id));
         answer.begin(200, "text/event-stream");
         try (WatchRelay relay = new WatchRelay(answer, board, call)) {
             InputStream in = call.body();

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
@@ -37,9 +38,16 @@ final class PassThrough {
     private static final List<String> FOREIGN_HEADERS =
             List.of("Origin", "Referer", "Sec-Fetch-Site", "Forwarded", "X-Forwarded-For", "Via");
 
-    private static final List<String> REQUEST_HEADERS =
-            List.of("Accept", "If-Match", "If-None-Match", "Idempotency-Key", "Last-Event-ID", "X-Request-Id");
-    private static final List<String> RESPONSE_HEADERS = List.of("ETag", "Retry-After", "X-Request-Id");
+    private static final List<String> REQUEST_HEADERS = List.of(
+            "Accept",
+            "If-Match",
+            "If-None-Match",
+            "Idempotency-Key",
+            "Last-Event-ID",
+            "X-Request-Id",
+            ClusterHeader.NAME);
+    private static final List<String> RESPONSE_HEADERS =
+            List.of("ETag", "Retry-After", "X-Request-Id", ClusterHeader.NAME);
 
     private final GroupPath own;
     private final NodeList nodes;

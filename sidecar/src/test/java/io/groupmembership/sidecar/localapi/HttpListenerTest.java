@@ -109,16 +109,16 @@ class HttpListenerTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"\r\n\r\n", "GET\r\n\r\n", "GET /a\r\n\r\n", "GET /a SPDY/3\r\n\r\n", " / HTTP/1.1\r\n\r\n"})
-    void aMalformedRequestGetsNoAnswer(String sent) throws IOException {
-        assertThat(exchange(sent)).isEmpty();
+    void aMalformedRequestIsRefused(String sent) throws IOException {
+        assertThat(exchange(sent)).startsWith("HTTP/1.1 400");
     }
 
     @Test
-    void aHeadThatIsTooLongGetsNoAnswer() throws IOException {
+    void aHeadThatIsTooLongIsRefused() throws IOException {
         String sent = "GET /a HTTP/1.1\r\nX: " + "x".repeat(HttpListener.LONGEST_HEAD);
         try (Socket client = connect()) {
             client.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
-            assertThat(rest(client)).isEmpty();
+            assertThat(rest(client)).startsWith("HTTP/1.1 431");
         }
     }
 
@@ -135,12 +135,14 @@ class HttpListenerTest {
     }
 
     @Test
-    void oneConnectionTooManyIsClosedAndTheOthersStay() throws IOException {
+    void oneConnectionTooManyIsRefusedAndTheOthersStay() throws IOException {
         List<Socket> idle = new ArrayList<>();
         for (int i = 0; i < MOST; i++) {
             idle.add(connect());
         }
-        assertThat(exchange("GET /a HTTP/1.1\r\n\r\n")).isEmpty();
+        assertThat(exchange("GET /a HTTP/1.1\r\n\r\n"))
+                .startsWith("HTTP/1.1 429")
+                .contains("Retry-After: 1");
         for (Socket client : idle) {
             client.getOutputStream().write("GET /a HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
             assertThat(rest(client)).endsWith("GET /a none");

@@ -1,5 +1,6 @@
 package io.groupmembership.client.http;
 
+import io.groupmembership.protocol.ClusterHeader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,9 @@ public final class NodeStream {
         /** The id of the event after which to resume; empty to start anew. */
         Optional<String> position();
 
+        /** Called before {@link #read} if the node belongs to another cluster than before. Its stream starts over. */
+        default void otherCluster() {}
+
         /** Reads the events of one connection, until it ends or the stream is stopped. */
         void read(InputStream events) throws IOException;
 
@@ -68,6 +72,9 @@ public final class NodeStream {
     private final Request request;
     private volatile boolean stopped;
 
+    /** The cluster that the reader's position belongs to; empty if no node has said so. */
+    private Optional<String> cluster = Optional.empty();
+
     /** @param nodes base URLs, asked before each connection */
     public NodeStream(Opener opener, Supplier<List<URI>> nodes, Request request) {
         this.opener = opener;
@@ -89,23 +96,32 @@ public final class NodeStream {
         }
     }
 
+    private Request after(String id) {
+        Request resumed = request.header("Last-Event-ID", id);
+        return cluster.map(known -> resumed.header(ClusterHeader.NAME, known)).orElse(resumed);
+    }
+
     /** Returns whether the stream worked. */
     private boolean connect(URI node, Reader reader) throws InterruptedException {
         boolean wasRead = false;
         long openedNanos = 0;
         Failure why;
+        Optional<String> position = Optional.empty();
+        Optional<String> served = Optional.empty();
         try {
-            Request resumed = reader.position()
-                    .map(id -> request.header("Last-Event-ID", id))
-                    .orElse(request);
+            position = reader.position();
+            Request resumed = position.map(this::after).orElse(request);
             Transport.Opened opened = opener.open(node, resumed, SILENCE_LIMIT);
             try (InputStream body = opened.body()) {
-                String type = new Answer(node, opened.status(), opened.headers(), new byte[0])
-                        .header("Content-Type")
-                        .orElse("text/event-stream");
+                Answer head = new Answer(node, opened.status(), opened.headers(), new byte[0]);
+                String type = head.header("Content-Type").orElse("text/event-stream");
                 if (opened.status() == 200 && type.startsWith("text/event-stream")) {
                     wasRead = true;
                     openedNanos = System.nanoTime();
+                    served = head.header(ClusterHeader.NAME).filter(id -> id.matches("[0-9a-f-]{36}"));
+                    if (cluster.isPresent() && served.isPresent() && !served.equals(cluster)) {
+                        reader.otherCluster();
+                    }
                     reader.read(body);
                     why = new Failure.Broken(node, new EOFException("the stream has ended"));
                 } else {
@@ -115,6 +131,10 @@ public final class NodeStream {
             }
         } catch (IOException | RuntimeException e) {
             why = Failure.of(node, e);
+        }
+        // if the connection broke before its reset, the position is still that of the old cluster
+        if (served.isPresent() && (cluster.isEmpty() || !reader.position().equals(position))) {
+            cluster = served;
         }
         if (!stopped) {
             reader.ended(why, wasRead);

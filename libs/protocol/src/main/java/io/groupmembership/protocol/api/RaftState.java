@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     if no member has three seats
  * @param limits how full the cluster is, measured every two seconds; null from a node of an older version, and while
  *     the node has no Raft server
+ * @param awaitedPeers how many peers the cluster must have before this node serves clients; null once it has had them
+ * @param warnings settings that have no effect, and files that others can read; null if there are none
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
@@ -45,13 +47,15 @@ public record RaftState(
         @Nullable Contents contents,
         @Nullable Stall stall,
         @Nullable List<String> settlingNodes,
-        @Nullable List<Limit> limits) {
+        @Nullable List<Limit> limits,
+        @Nullable Integer awaitedPeers,
+        @Nullable List<String> warnings) {
     public RaftState {
         // a node of an older version does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;
     }
 
-    /** Without limits. */
+    /** Without limits, awaited peers and warnings. */
     public RaftState(
             String clusterId,
             long recoveryEpoch,
@@ -94,6 +98,8 @@ public record RaftState(
                 contents,
                 stall,
                 settlingNodes,
+                null,
+                null,
                 null);
     }
 
@@ -221,7 +227,7 @@ public record RaftState(
     /**
      * Why a node that has work makes no progress.
      *
-     * @param part disk, state-machine, leader-loop, monitor or majority
+     * @param part volume, disk, state-machine, leader-loop, monitor or majority
      * @param millis for how long
      * @param reason for people
      */

@@ -25,6 +25,9 @@ public record VolumeIdentity(
     /** The name of the node's copy of its last valid access policy, in the same directory. */
     public static final String POLICY_FILE_NAME = "policy.last-good";
 
+    /** Locked by the node that runs in the directory. */
+    public static final String LOCK_FILE_NAME = "node.lock";
+
     /** The identity of a node that starts empty. */
     public VolumeIdentity(int format, String clusterId, String nodeId, String peerId) {
         this(format, clusterId, nodeId, peerId, null);

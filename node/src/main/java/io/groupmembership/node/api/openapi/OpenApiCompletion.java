@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.openapi;
 
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.smallrye.openapi.OpenApiFilter;
 import java.math.BigDecimal;
@@ -215,6 +216,14 @@ public final class OpenApiCompletion implements OASFilter {
     private static void complete(String path, PathItem.HttpMethod method, Operation operation) {
         if (!path.startsWith("/v1/")) {
             return;
+        }
+        if (operation.getParameters() != null
+                && operation.getParameters().stream().anyMatch(one -> "Last-Event-ID".equals(one.getName()))) {
+            operation.addParameter(header(
+                            ClusterHeader.NAME,
+                            "Only for streams: this header of the response that had the last event. Another cluster"
+                                    + " then sends a reset")
+                    .schema(type(SchemaType.STRING)));
         }
         refer(operation, "400", "BadRequest");
         refer(operation, "414", "UriTooLong");

@@ -167,6 +167,11 @@ public final class RaftAdministrator implements RaftAdministration {
     }
 
     @Override
+    public void settleFor(int peers) {
+        raft.settleFor(peers);
+    }
+
+    @Override
     public CompletableFuture<RaftState> recover(long recoveryEpoch) {
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -2,6 +2,7 @@ package io.groupmembership.node.raft.progress;
 
 /** A part of a node that can stop while its process lives on. The first ones stop those after them. */
 public enum Part {
+    VOLUME("volume", "its files are gone"),
     DISK("disk", "its disk has not finished a write"),
     STATE_MACHINE("state-machine", "it has not applied the next committed entry"),
     LEADER_LOOP("leader-loop", "the thread that renews leases and removes members has been stuck"),

@@ -66,7 +66,7 @@ public final class PeerRpc implements GrpcServices {
     }
 
     /** Replaces the connection for all further requests. */
-    void reconnect(RaftPeerId peer) {
+    public void reconnect(RaftPeerId peer) {
         // closing the old connection takes seconds if the other side is silent
         Thread.startVirtualThread(() -> grpc.getProxies().resetProxy(peer));
     }

@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -38,12 +39,25 @@ public final class PositionService {
                 .build());
     }
 
-    private record Answering(RaftServer server, StreamObserver<byte[]> answers) implements StreamObserver<byte[]> {
+    private static final class Answering implements StreamObserver<byte[]> {
+        private final RaftServer server;
+        private final StreamObserver<byte[]> answers;
+        private Optional<FirstContact> counted = Optional.empty();
+
+        Answering(RaftServer server, StreamObserver<byte[]> answers) {
+            this.server = server;
+            this.answers = answers;
+        }
+
         @Override
         public void onNext(byte[] group) {
             try {
                 RaftServer.Division division = server.getDivision(RaftGroupId.valueOf(ByteString.copyFrom(group)));
                 TransportHooks node = TransportHooks.of(division);
+                if (counted.isEmpty()) {
+                    counted = Optional.of(node.contact());
+                    node.contact().streamBegan();
+                }
                 node.urgency().raise(System.nanoTime());
                 answers.onNext(node.position(division).encode());
             } catch (IOException | RuntimeException e) {
@@ -55,11 +69,12 @@ public final class PositionService {
 
         @Override
         public void onError(Throwable failure) {
-            // the asking node is gone
+            counted.ifPresent(FirstContact::streamEnded);
         }
 
         @Override
         public void onCompleted() {
+            counted.ifPresent(FirstContact::streamEnded);
             answers.onCompleted();
         }
     }

@@ -11,6 +11,8 @@ public interface TransportHooks {
 
     CommitUrgency urgency();
 
+    FirstContact contact();
+
     /** This node's answer to {@link PositionService}. */
     LogPosition position(RaftServer.Division division);
 

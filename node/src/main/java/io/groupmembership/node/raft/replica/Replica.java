@@ -51,6 +51,16 @@ public interface Replica {
     /** Whether clients are served: not before the cluster has reached its intended size once, nor during a recovery. */
     boolean servesClients();
 
+    /** Whether this node would still count for the majority if another one became the leader. */
+    default boolean isReachable() {
+        return true;
+    }
+
+    /** Present if this is the only node and its files are gone: it has stopped, and its state is the last copy. */
+    default Optional<String> lostVolume() {
+        return Optional.empty();
+    }
+
     /** The Raft group as this node sees it now. */
     RaftStatus status();
 }

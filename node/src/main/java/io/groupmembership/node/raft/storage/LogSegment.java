@@ -67,16 +67,31 @@ record LogSegment(
      * @param entries gets each intact entry, in that order
      */
     static List<LogSegment> all(Path directory, Consumer<LogEntryProto> entries) throws IOException {
+        List<LogSegment> log = new ArrayList<>();
+        for (Named name : names(directory)) {
+            log.add(read(name.file(), name.start(), name.end(), entries));
+        }
+        return log;
+    }
+
+    /** Whether the directory has a file for every entry after one index, up to another. Reads only their names. */
+    static boolean hasFiles(Path directory, long behind, long to) throws IOException {
+        long last = behind;
+        for (Named name : names(directory)) {
+            if (name.start() - 1 <= last) {
+                last = Math.max(last, name.end() < 0 ? to : name.end());
+            }
+        }
+        return last >= to;
+    }
+
+    private static List<Named> names(Path directory) throws IOException {
         List<Named> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
             files.forEach(file -> named(file).ifPresent(names::add));
         }
         names.sort(Comparator.comparingLong(Named::start));
-        List<LogSegment> log = new ArrayList<>();
-        for (Named name : names) {
-            log.add(read(name.file(), name.start(), name.end(), entries));
-        }
-        return log;
+        return names;
     }
 
     private record Named(Path file, long start, long end) {}

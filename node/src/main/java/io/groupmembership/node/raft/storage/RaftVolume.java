@@ -3,14 +3,18 @@ package io.groupmembership.node.raft.storage;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.identity.Volume;
 import io.groupmembership.node.raft.storage.ReachedFile.Reached;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,6 +112,33 @@ public final class RaftVolume {
             DurableFile.replace(started, WITH_REACHED.getBytes(StandardCharsets.US_ASCII));
         }
         RestoredStart.finish(identity);
+    }
+
+    /**
+     * What the next start would miss. Ratis keeps its files open, so it goes on writing to deleted ones. It also renames
+     * some, so a single look can be wrong.
+     */
+    public synchronized Optional<String> missing() {
+        Path data = identity.dataDirectory();
+        Path own = data.resolve(identity.volume().isPresent() ? Volume.FILE_NAME : VolumeIdentity.FILE_NAME);
+        Optional<Path> gone = Stream.of(data, own, current.resolve(VoteFile.NAME), reachedFile.path())
+                .filter(Files::notExists)
+                .findFirst();
+        if (gone.isPresent()) {
+            return Optional.of(gone.get() + " is gone");
+        }
+        try {
+            long snapshot = SnapshotFile.all(group.resolve("sm")).stream()
+                    .mapToLong(SnapshotFile::index)
+                    .max()
+                    .orElse(-1);
+            return LogSegment.hasFiles(current, snapshot, last.index())
+                    ? Optional.empty()
+                    : Optional.of("a part of the log or the snapshot in " + group + " is gone");
+        } catch (IOException | DirectoryIteratorException e) {
+            // that shows no loss, and Ratis notices a disk that fails
+            return Optional.empty();
+        }
     }
 
     /**

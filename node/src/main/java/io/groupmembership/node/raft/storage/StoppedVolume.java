@@ -3,19 +3,16 @@ package io.groupmembership.node.raft.storage;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.node.identity.DataLock;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.VolumeOwner;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -37,7 +34,7 @@ public final class StoppedVolume {
     public static Optional<String> backUp(Path dataDirectory, long nowMillis, OutputStream out) throws IOException {
         VolumeOwner owner = VolumeOwner.read(dataDirectory);
         Path group = group(dataDirectory);
-        if (isInUse(group)) {
+        if (DataLock.isHeld(dataDirectory)) {
             throw new IdentityException(owner.nodeId() + " is running on " + dataDirectory
                     + ": stop it first, or use --admin if the cluster has a majority");
         }
@@ -69,24 +66,13 @@ public final class StoppedVolume {
         return new IdentityException(dataDirectory + " has no intact snapshot or log: use another node's volume");
     }
 
-    /** Ratis locks this file while it runs. */
-    private static boolean isInUse(Path group) throws IOException {
-        try (FileChannel file = FileChannel.open(group.resolve("in_use.lock"), StandardOpenOption.READ);
-                FileLock lock = file.tryLock(0, Long.MAX_VALUE, true)) {
-            return lock == null;
-        } catch (OverlappingFileLockException e) {
-            return true;
-        } catch (NoSuchFileException e) {
-            return false;
-        }
-    }
-
     private static long reachedIndex(Path dataDirectory) throws IOException {
         ReachedFile file = new ReachedFile(dataDirectory);
         return file.exists() ? file.read().map(ReachedFile.Reached::index).orElse(-1L) : -1;
     }
 
-    private static void write(VolumeOwner owner, MembershipState state, long nowMillis, OutputStream out)
+    /** Writes the backup of a state that does not change, without a temporary file. */
+    public static void write(VolumeOwner owner, MembershipState state, long nowMillis, OutputStream out)
             throws IOException {
         // written twice, because the header comes first, and the heap may have no room for the bytes
         MessageDigest digest = BackupFrame.newSha256();

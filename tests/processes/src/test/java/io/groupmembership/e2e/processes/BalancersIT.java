@@ -76,6 +76,10 @@ class BalancersIT {
         Set<String> all = Set.of("9001", "9002", "9003");
         awaitOnly(all, 0);
 
+        terminal.type(new ManualCommand(
+                "./gm join shop --id nameless --heartbeat tcp --address web.invalid:80"
+                        + " --heartbeat-address 127.0.0.1:7701 >/dev/null 2>&1",
+                ""));
         fault(terminal, "hangs", signal("STOP", 9002), Set.of("9001", "9003"));
         fault(terminal, "continues", signal("CONT", 9002), all);
         String drain = "curl -f -o /dev/null -H 'Content-Type: application/json' -d '{\"drained\":true}'"

@@ -99,6 +99,28 @@ class PageIT {
         page.end();
     }
 
+    @Test
+    void theDialogOfADrainShowsTheMember() throws Exception {
+        // given
+        NodeApi node = cluster.apis().getFirst();
+        Group group = new Group(cluster, "draining").withPolicy(Group.PATIENT);
+        group.join(node, "tired", "127.0.0.1:9", "tcp");
+        Chromium page = Chromium.start(directory);
+        page.open(node.base());
+        assertThat(node.post(group.member("tired"), Map.of("drained", true)).status())
+                .isEqualTo(200);
+        shows(page, "#changes .row", "tired changed");
+
+        // when
+        page.evaluate("document.querySelector('#changes .row').click()");
+
+        // then
+        shows(page, "#evidence dl", "drained");
+        assertThat(page.errors()).isEmpty();
+        assertThat(node.delete(group.member("tired")).status()).isEqualTo(200);
+        page.end();
+    }
+
     private static void shows(Chromium page, String selector, String text) {
         await(text + " in " + selector)
                 .atMost(ProcessCluster.LIMIT)

@@ -1,0 +1,223 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.NodeApi;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What people do by mistake to a single node on their machine. */
+@ExtendWith(Started.class)
+@Tag("long")
+class MistakesIT {
+    @TempDir
+    private Path directory = Path.of("");
+
+    private final int port = FreePorts.row(60);
+    private final String server = "http://127.0.0.1:" + port;
+    private final NodeApi api = new NodeApi(URI.create(server));
+
+    private record Node(Process process, Path log) implements Started.Part {
+        String said() throws IOException {
+            return Files.readString(log);
+        }
+
+        int exitStatus() throws InterruptedException {
+            assertThat(process.waitFor(Nodes.LIMIT)).isTrue();
+            return process.exitValue();
+        }
+
+        @Override
+        public void end() {
+            process.destroyForcibly().onExit().join();
+        }
+
+        @Override
+        public String lastWords() {
+            return FileTail.of(log);
+        }
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private Node start(int basePort, Map<String, String> environment) throws IOException {
+        Path log = Files.createTempFile(directory, "node", ".log");
+        ProcessBuilder builder = new ProcessBuilder(
+                        NodeLaunch.currentJava().toString(),
+                        "@" + Home.PATH.resolve("node/jvm.args"),
+                        "-XX:TieredStopAtLevel=1",
+                        "-jar",
+                        Home.PATH
+                                .resolve("node/target/quarkus-app/quarkus-run.jar")
+                                .toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().putAll(environment);
+        builder.environment()
+                .putAll(Map.of(
+                        "GM_NODE_ID", "node-1",
+                        "GM_HOST", "127.0.0.1",
+                        "GM_BIND", "127.0.0.1",
+                        "GM_DATA_DIR", data().toString(),
+                        "GM_BASE_PORT", String.valueOf(basePort)));
+        return Started.add(new Node(builder.start(), log));
+    }
+
+    private Node startFormed(Map<String, String> environment) throws Exception {
+        Node node = start(port, environment);
+        await("the node is formed")
+                .atMost(Nodes.LIMIT)
+                .until(() -> gm("nodes", "form", "--admin", "127.0.0.1:" + (port + 40))
+                                .status()
+                        == 0);
+        awaitReady();
+        return node;
+    }
+
+    private void awaitReady() {
+        await("the node is ready").atMost(Nodes.LIMIT).ignoreExceptions().until(() -> status("/q/health/ready") == 200);
+    }
+
+    private int status(String path) throws IOException, InterruptedException {
+        return api.get(path).status();
+    }
+
+    private GmRun gm(String... arguments) throws IOException, InterruptedException {
+        return GmRun.of(directory, Map.of("GM_SERVER", server), arguments);
+    }
+
+    private int put(String key, String value) throws IOException, InterruptedException {
+        return api.putText("/v1/namespaces/default/kv/" + key, value).status();
+    }
+
+    @Test
+    void aSecondProcessChangesNothingAlsoIfTheFirstHasOnlyTheLockOfRatis() throws Exception {
+        Node first = startFormed(Map.of());
+        assertThat(put("before", "1")).isEqualTo(201);
+
+        for (int round = 0; round < 2; round++) {
+            Node second = start(port + 1, Map.of());
+            assertThat(second.exitStatus()).isEqualTo(3);
+            assertThat(second.said()).contains("is in use by another process");
+            Files.deleteIfExists(data().resolve("node.lock"));
+        }
+
+        assertThat(put("config%2Fafter", "2")).isEqualTo(201);
+        first.end();
+        try (ServerSocket _ = new ServerSocket(port + 40, 1, InetAddress.getLoopbackAddress())) {
+            Node withoutPort = start(port, Map.of());
+            assertThat(withoutPort.exitStatus()).isEqualTo(3);
+            assertThat(withoutPort.said().lines().toList().getLast()).contains("admin port 127.0.0.1:" + (port + 40));
+        }
+        start(port, Map.of());
+        awaitReady();
+        assertThat(gm("kv", "get", "config/after").out()).startsWith("2");
+    }
+
+    @Test
+    void theOnlyNodeStopsAcknowledgingWithoutItsFilesAndIsBackedUp() throws Exception {
+        startFormed(Map.of());
+        assertThat(Tool.status("rm", "-r", data().toString())).isZero();
+
+        AtomicInteger acknowledged = new AtomicInteger();
+        await("a write is refused").atMost(Nodes.LIMIT).until(() -> {
+            boolean refused = put("k" + acknowledged.get(), "v") == 503;
+            acknowledged.addAndGet(refused ? 0 : 1);
+            return refused;
+        });
+
+        GmRun check = gm("check");
+        System.out.println(check);
+        assertThat(check.status()).isEqualTo(1);
+        assertThat(check.out()).contains(data() + " is gone", "gm backup");
+        assertThat(List.of(status("/q/health/ready"), status("/q/health/live"))).containsExactly(503, 200);
+        String file = directory.resolve("last.gmbackup").toString();
+        assertThat(gm("backup", file).status()).isZero();
+        JsonNode backup = new ObjectMapper()
+                .readTree(gm("backup", "--verify", file, "-o", "json").out());
+        assertThat(backup.findValue("keys").asInt()).isGreaterThanOrEqualTo(acknowledged.get());
+    }
+
+    @Test
+    void oneOfThreeNodesExitsIfItsLogIsDeleted() throws Exception {
+        ProcessCluster cluster =
+                ProcessCluster.create(directory.resolve("cluster")).startAll();
+
+        assertThat(Tool.status("find", cluster.data("node-2").toString(), "-name", "log_*", "-delete"))
+                .isZero();
+
+        assertThat(cluster.exitStatus("node-2")).isEqualTo(4);
+        assertThat(cluster.lastWord("node-2")).contains("is gone", "gm nodes replace node-2");
+        cluster.killAll();
+    }
+
+    @Test
+    void whatLeavesANodeOpenIsNamed() throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Node node = startFormed(Map.of("GM_POLICY_FILE", "deny-all.yaml", "GM_ACCES", "policy"));
+        String[] mistakes = {"gm.policy-file has no effect", "GM_ACCES is unknown", "did you mean GM_ACCESS?"};
+
+        assertThat(node.said()).contains(mistakes);
+        assertThat(gm("check").out()).contains(mistakes).doesNotContain("chmod");
+
+        Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
+        await().atMost(Nodes.LIMIT).until(() -> gm("check").out().contains("chmod o-rx " + data()));
+        System.out.println(gm("check"));
+    }
+
+    @Test
+    void watchersThatReturnLateNoticeThatTheClusterIsAnotherOne() throws Exception {
+        Node first = startFormed(Map.of());
+        Group web = new Group(() -> List.of(api), "web").withPolicy(Group.PATIENT);
+        put("config/a", "old");
+        put("config/b", "old");
+        web.join(api, "old", "127.0.0.1:9", "tcp");
+        Map<String, String> environment = Map.of("GM_SERVER", server);
+        GmRun.Running keys = GmRun.start(directory, environment, "kv", "watch", "--prefix", "config/");
+        GmRun.Running views = GmRun.start(directory, environment, "watch", "web");
+        await().atMost(Nodes.LIMIT)
+                .until(() ->
+                        keys.outText().contains("config/b") && !views.outText().isEmpty());
+        List<Long> watchers = List.of(keys.process().pid(), views.process().pid());
+
+        Signal.STOP.to(watchers);
+        first.end();
+        assertThat(Tool.status("rm", "-r", data().toString())).isZero();
+        startFormed(Map.of());
+        web.withPolicy(Group.PATIENT);
+        put("config/a", "new");
+        web.join(api, "new", "127.0.0.1:9", "tcp");
+        for (int i = 0; i < 200; i++) {
+            put("other", "value");
+        }
+        Signal.CONT.to(watchers);
+
+        await().atMost(Nodes.LIMIT).untilAsserted(() -> {
+            assertThat(keys.outText()).containsPattern("config/a .* new").contains("delete   config/b");
+            assertThat(views.outText()).containsPattern("reset: .*new");
+        });
+        System.out.println(keys.lastWords() + views.lastWords());
+    }
+}
