@@ -60,6 +60,8 @@ spec:
       value: wait
     - name: GM_CA
       value: /var/run/secrets/groupmembership.io/ca.crt
+    - name: GM_TOKEN_FILE
+      value: /var/run/secrets/groupmembership.io/token
     image: docker.io/groupmembership/sidecar:1
     imagePullPolicy: IfNotPresent
     livenessProbe:
@@ -117,4 +119,8 @@ spec:
           - key: ca.crt
             path: ca.crt
           name: groupmembership-ca.shop.main
+      - serviceAccountToken:
+          audience: groupmembership.io
+          expirationSeconds: 3600
+          path: token
 

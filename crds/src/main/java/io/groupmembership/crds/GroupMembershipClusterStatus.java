@@ -49,7 +49,7 @@ public record GroupMembershipClusterStatus(
     /** Condition: nodes are being added, removed or replaced. */
     public static final String SCALING = "Scaling";
 
-    /** Condition: the requested change is unsafe, or an object of the user is in the way; the message says what to do. */
+    /** Condition: a change is unsafe or fails, or an object of the user is in the way; the message says what to do. */
     public static final String REFUSED = "Refused";
 
     /** Condition: the cluster was formed, and every volume is empty. */
@@ -69,6 +69,9 @@ public record GroupMembershipClusterStatus(
 
     /** Condition: the nodes have data of namespaces that were deleted, or that the cluster does not allow. */
     public static final String STRAY_DATA = "StrayData";
+
+    /** Condition: a certificate is in the last fifth of its life; absent without TLS. */
+    public static final String RENEWAL_OVERDUE = "RenewalOverdue";
 
     public static final GroupMembershipClusterStatus EMPTY = builder().build();
 

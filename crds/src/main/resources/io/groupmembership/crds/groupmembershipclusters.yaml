@@ -85,7 +85,7 @@ spec:
                 && (!has(self.spec.storage.storageClassName)
                 || self.spec.storage.storageClassName == oldSelf.spec.storage.storageClassName))
               fieldPath: .spec.storage.storageClassName
-              message: storage.storageClassName can't be changed once the cluster is formed
+              message: storage.storageClassName can't be changed once the cluster is formed. Restore a backup into a new cluster instead
           properties:
             apiVersion:
               type: string
@@ -873,7 +873,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.transport == oldSelf.transport
                       fieldPath: .transport
-                      message: security.transport can't be changed, because nodes with TLS and nodes without can't talk to each other
+                      message: security.transport can't be changed, because nodes with TLS and nodes without can't talk to each other. Delete the cluster, apply it again, and recreate its members' pods
                     - rule: has(self.nodeSecretName) == has(self.operatorSecretName)
                       message: security.nodeSecretName and security.operatorSecretName are only allowed together
                     - rule: self.transport == 'tls' || !has(self.nodeSecretName)

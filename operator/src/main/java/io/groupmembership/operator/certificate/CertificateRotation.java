@@ -22,6 +22,7 @@ import org.jboss.logging.Logger;
 final class CertificateRotation {
     private static final Logger LOG = Logger.getLogger(CertificateRotation.class);
     private static final int STEPS = 12;
+    private static final int STUCK_AFTER = 3;
     private static final Duration AFTER_CONFLICT = Duration.ofSeconds(2);
 
     /** A bundle or Secret that somebody removed is restored within this time. */
@@ -36,6 +37,8 @@ final class CertificateRotation {
     private final InstantSource clock;
     private final LastRead<Serving> lastServing = new LastRead<>();
     private final LastRead<Authority> lastAuthority = new LastRead<>();
+    private int unfinished;
+    private String lastStep = "";
 
     /**
      * @param what whose certificate this is, for logs
@@ -64,13 +67,16 @@ final class CertificateRotation {
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server can't be reached
      */
     Duration reconcile() {
+        unfinished++;
         for (int i = 0; i < STEPS; i++) {
             Observation seen = observe();
             Instant now = clock.instant();
             CertificateStep step = CertificateStep.next(seen.state(), now, terms);
             if (step instanceof CertificateStep.Wait(Instant until)) {
+                unfinished = 0;
                 return now.plus(LONGEST).isBefore(until) ? LONGEST : Duration.between(now, until);
             }
+            lastStep = name(step);
             if (!apply(step, seen, now)) {
                 LOG.infof("%s: %s: somebody else changed the object first", what, name(step));
                 return AFTER_CONFLICT;
@@ -78,6 +84,14 @@ final class CertificateRotation {
             LOG.infof("%s: %s", what, name(step));
         }
         return AFTER_CONFLICT;
+    }
+
+    /** Says so if several calls in a row have not finished, which is no longer a passing conflict. */
+    Optional<String> stuck() {
+        return unfinished < STUCK_AFTER
+                ? Optional.empty()
+                : Optional.of("the step " + lastStep + " keeps failing: is Secret " + names.authorityName() + " or "
+                        + names.servingName() + " immutable, or does another program write it?");
     }
 
     /** Reads a Secret again only if it has changed: checking keys takes far longer than everything else here. */

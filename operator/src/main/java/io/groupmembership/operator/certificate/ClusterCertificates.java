@@ -4,10 +4,16 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.certificates.KeyedCertificate;
+import io.groupmembership.crds.Conditions.Finding;
+import io.groupmembership.crds.Conditions.Status;
+import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.CertificateRotation.Trust;
+import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
+import io.groupmembership.protocol.tls.CertificateLife;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -15,6 +21,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -26,7 +33,7 @@ import java.util.stream.Stream;
  * bundle of CAs with which members verify the nodes. If the spec names the user's own Secrets, they are only read, and
  * only the bundle is written.
  *
- * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep}.
+ * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep} and {@link CertificateUse}.
  */
 public final class ClusterCertificates {
     private static final String SECRET_SUFFIX = "-node-tls";
@@ -47,6 +54,9 @@ public final class ClusterCertificates {
     private final InstantSource clock;
     private List<String> certificateNames = List.of();
     private CertificateRotation rotation;
+
+    /** During a move, the namespaces have more CAs than the rotation knows, so it leaves them alone. */
+    private boolean moving;
 
     /**
      * @param owner the metadata of objects that are deleted with the cluster
@@ -74,7 +84,9 @@ public final class ClusterCertificates {
                 "certificates of " + owner.getNamespace() + "/" + cluster,
                 secrets,
                 nodeSecrets,
-                () -> new Bundles(secrets.secret(nodeSecrets.servingName()), published.read(namespaces.get())),
+                () -> new Bundles(
+                        secrets.secret(nodeSecrets.servingName()),
+                        moving ? published.none() : published.read(namespaces.get())),
                 CertificateTerms.of(holders.nodes(names), times),
                 clock);
         this.rotation = rotationWith.apply(certificateNames);
@@ -121,43 +133,141 @@ public final class ClusterCertificates {
 
     /**
      * @param credentials empty until the certificates are issued
-     * @param fault what is wrong with the user's own Secrets
+     * @param fault what is wrong with the user's Secrets that the nodes use
+     * @param targetFault the same for those in the spec, if the nodes don't use them yet
+     * @param failure why the operator's own certificates could not be issued or renewed
+     * @param unpublished the namespaces with members that the CAs could not be written to, each with the reason
      * @param again when to reconcile again, after a minute at most
      */
-    public record Outcome(Optional<Credentials> credentials, Optional<String> fault, Duration again) {}
+    public record Outcome(
+            Optional<Credentials> credentials,
+            Optional<String> fault,
+            CertificateUse.Target target,
+            Optional<String> targetFault,
+            Optional<String> failure,
+            List<String> unpublished,
+            Optional<Finding> overdue,
+            Duration again) {
+        /** Of a cluster without certificates. */
+        public static final Outcome NONE = new Outcome(
+                Optional.empty(),
+                Optional.empty(),
+                CertificateUse.Target.UNKNOWN,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                LONGEST);
+
+        private static Outcome unread(String why) {
+            return new Outcome(
+                    Optional.empty(),
+                    Optional.empty(),
+                    CertificateUse.Target.UNKNOWN,
+                    Optional.empty(),
+                    Optional.of("the certificates can't be read: " + why),
+                    List.of(),
+                    Optional.of(overdue(Status.UNKNOWN, "NotChecked", "")),
+                    AFTER_A_FAULT);
+        }
+
+        private static Finding overdue(Status status, String reason, String message) {
+            return new Finding(GroupMembershipClusterStatus.RENEWAL_OVERDUE, status, reason, message);
+        }
+    }
 
     /**
-     * Takes the steps that are due.
+     * Takes the steps that are due. Does not throw if the API server refuses one.
      *
      * @param hosts the names at which nodes are called
-     * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server can't be reached
      */
-    public Outcome reconcile(Security security, List<String> hosts) {
-        if (security.nodeSecretName() != null && security.operatorSecretName() != null) {
-            UserCertificates theirs = UserCertificates.read(
-                    named("nodeSecretName", security.nodeSecretName()),
-                    named("operatorSecretName", security.operatorSecretName()),
-                    hosts,
-                    security.accessOrDefault() == Security.Access.KUBERNETES,
-                    clock.instant());
-            if (!theirs.bundle().isEmpty()) {
-                published.read(namespaces.get()).publish(theirs.bundle());
-            }
-            return new Outcome(
-                    theirs.credentials(), theirs.fault(), theirs.fault().isPresent() ? AFTER_A_FAULT : LONGEST);
+    public Outcome reconcile(Security security, CertificateUse use, List<String> hosts) {
+        try {
+            return reconcileOrThrow(security, use, hosts);
+        } catch (KubernetesClientException e) {
+            return Outcome.unread(ApiError.message(e));
         }
-        if (!security.certificateNames().equals(certificateNames)) {
+    }
+
+    private Outcome reconcileOrThrow(Security security, CertificateUse use, List<String> hosts) {
+        CertificateUse wanted = CertificateUse.of(security);
+        moving = !use.equals(wanted);
+        Renewal renewal = use.source().isEmpty() || wanted.source().isEmpty() ? renew(security) : new Renewal(LONGEST);
+        CertificateSet used = read(use.source(), security, hosts);
+        CertificateSet target = use.source().equals(wanted.source()) ? used : read(wanted.source(), security, hosts);
+        List<X509Certificate> trusted = used.bundle();
+        boolean same = true;
+        if (moving) {
+            PublishedBundle.Copies copies = published.read(namespaces.get());
+            // the user may have deleted the Secret that the nodes still use
+            same = Set.copyOf(target.bundle()).equals(Set.copyOf(trusted.isEmpty() ? copies.own() : trusted));
+            trusted = Stream.of(copies.own(), trusted, target.isUsable() ? target.bundle() : List.<X509Certificate>of())
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
+            copies.publish(trusted);
+        } else if (use.source().isPresent() && !trusted.isEmpty()) {
+            published.read(namespaces.get()).publish(trusted);
+        }
+        List<String> unpublished = published.skipped();
+        List<X509Certificate> bundle = trusted;
+        return new Outcome(
+                used.credentials().map(own -> new Credentials(own.key(), own.chain(), bundle)),
+                used.fault(),
+                new CertificateUse.Target(target.isUsable(), same, unpublished.isEmpty() ? bundle.size() : 0),
+                target.fault(),
+                renewal.failure(),
+                unpublished,
+                Optional.of(overdue(used)),
+                moving || used.fault().isPresent() ? AFTER_A_FAULT : renewal.again());
+    }
+
+    private Finding overdue(CertificateSet used) {
+        return used.leaves().entrySet().stream()
+                .flatMap(leaf -> new CertificateLife(
+                                leaf.getValue().getNotBefore().toInstant(),
+                                leaf.getValue().getNotAfter().toInstant())
+                        .warning(clock.instant()).stream()
+                                .map(warning -> "the certificate in Secret " + leaf.getKey() + " " + warning))
+                .sorted()
+                .findFirst()
+                .map(late -> Outcome.overdue(Status.TRUE, "RenewalOverdue", late + ", and has not been renewed"))
+                .orElseGet(() -> Outcome.overdue(Status.FALSE, "NotOverdue", ""));
+    }
+
+    private record Renewal(Duration again, Optional<String> failure) {
+        Renewal(Duration again) {
+            this(again, Optional.empty());
+        }
+
+        Renewal(String why) {
+            this(AFTER_A_FAULT, Optional.of("the certificates can't be issued or renewed: " + why));
+        }
+    }
+
+    private Renewal renew(Security security) {
+        // until the nodes have left the operator's certificate, it keeps its names
+        if (security.nodeSecretName() == null && !security.certificateNames().equals(certificateNames)) {
             certificateNames = security.certificateNames();
             rotation = rotationWith.apply(certificateNames);
         }
-        Duration again = rotation.reconcile();
-        clients.forEach(this::issue);
-        return new Outcome(credentials(), Optional.empty(), again);
+        try {
+            Duration again = rotation.reconcile();
+            clients.forEach(this::issue);
+            return rotation.stuck().map(Renewal::new).orElseGet(() -> new Renewal(again));
+        } catch (KubernetesClientException e) {
+            return new Renewal(ApiError.message(e));
+        }
     }
 
-    /** The namespaces with members that the CAs could not be written to, each with the reason. */
-    public List<String> unpublished() {
-        return published.skipped();
+    private CertificateSet read(Optional<CertificateUse.UserSecrets> source, Security security, List<String> hosts) {
+        return source.map(theirs -> UserCertificates.read(
+                        named("nodeSecretName", theirs.nodes()),
+                        named("operatorSecretName", theirs.operator()),
+                        hosts,
+                        security.accessOrDefault() == Security.Access.KUBERNETES,
+                        clock.instant()))
+                .orElseGet(this::readOwn);
     }
 
     private UserCertificates.Named named(String field, String secret) {
@@ -201,13 +311,21 @@ public final class ClusterCertificates {
         return nodes.issuedBy(newest) && (old || !client.get().issuedBy(newest));
     }
 
-    private Optional<Credentials> credentials() {
+    private CertificateSet readOwn() {
+        Optional<Serving> nodes = read(nodeSecrets);
         Optional<KeyedCertificate> own = read(operatorSecrets).map(Serving::certificate);
-        return read(nodeSecrets)
-                .map(Serving::bundle)
-                .filter(bundle -> !bundle.isEmpty())
-                .flatMap(
-                        bundle -> own.map(keyed -> new Credentials(keyed.key(), List.of(keyed.certificate()), bundle)));
+        List<X509Certificate> bundle = nodes.map(Serving::bundle).orElse(List.of());
+        if (bundle.isEmpty() || own.isEmpty()) {
+            return new CertificateSet(bundle, Optional.empty(), Map.of(), Optional.empty());
+        }
+        return new CertificateSet(
+                bundle,
+                Optional.of(new Credentials(own.get().key(), List.of(own.get().certificate()), bundle)),
+                Map.of(
+                        nodeSecrets.servingName(),
+                                nodes.orElseThrow().certificate().certificate(),
+                        operatorSecrets.servingName(), own.get().certificate()),
+                Optional.empty());
     }
 
     private Optional<Serving> read(CertificateSecrets names) {
@@ -228,6 +346,9 @@ public final class ClusterCertificates {
         public Stored<List<X509Certificate>> bundle() {
             List<List<X509Certificate>> all = new ArrayList<>(copies.bundles());
             nodeSecrets.serving(nodes).found().map(Serving::bundle).ifPresent(all::add);
+            if (all.isEmpty()) {
+                return new Stored.Absent<>();
+            }
             return all.stream().distinct().count() == 1 && !all.getFirst().isEmpty()
                     ? new Stored.Present<>(all.getFirst())
                     : new Stored.Unreadable<>("the bundle is missing, or differs between places");
@@ -237,10 +358,10 @@ public final class ClusterCertificates {
         public boolean publish(List<X509Certificate> bundle) {
             Optional<Serving> served = nodeSecrets.serving(nodes).found();
             boolean same = served.isEmpty() || served.get().bundle().equals(bundle);
-            return copies.publish(bundle)
-                    && (same
-                            || secrets.replace(nodeSecrets.write(
-                                    nodes, new Serving(served.orElseThrow().certificate(), bundle))));
+            copies.publish(bundle);
+            return same
+                    || secrets.replace(nodeSecrets.write(
+                            nodes, new Serving(served.orElseThrow().certificate(), bundle)));
         }
     }
 }

@@ -38,6 +38,7 @@ final class PublishedBundle {
 
     private final KubernetesClient client;
     private final WatchedNamespaces watched;
+    private final String clusterNamespace;
     private final String name;
     private final String label;
 
@@ -56,6 +57,7 @@ final class PublishedBundle {
     PublishedBundle(KubernetesClient client, WatchedNamespaces watched, String clusterNamespace, String cluster) {
         this.client = client;
         this.watched = watched;
+        this.clusterNamespace = clusterNamespace;
         this.name = ClusterCertificates.bundleName(clusterNamespace, cluster);
         this.label = labelValue(clusterNamespace + "." + cluster);
     }
@@ -86,6 +88,10 @@ final class PublishedBundle {
         written.values().removeIf(last -> isOver(last.atNanos()));
         copies.keySet().removeAll(leftAlone.keySet());
         return new Copies(copies);
+    }
+
+    Copies none() {
+        return new Copies(Map.of());
     }
 
     /** The namespaces that are skipped, each with the reason. */
@@ -119,20 +125,24 @@ final class PublishedBundle {
                     .toList();
         }
 
-        /** Writes each copy that differs; false if somebody else changed one first. */
-        boolean publish(List<X509Certificate> bundle) {
-            boolean done = true;
-            for (Map.Entry<String, Optional<ConfigMap>> copy : byNamespace.entrySet()) {
-                boolean same = copy.getValue()
-                        .map(PublishedBundle::certificates)
-                        .filter(bundle::equals)
-                        .isPresent();
-                done &= same || write(copy.getKey(), copy.getValue(), bundle);
-            }
-            return done;
+        /** The CAs in the cluster's own namespace. */
+        List<X509Certificate> own() {
+            return byNamespace
+                    .getOrDefault(clusterNamespace, Optional.empty())
+                    .map(PublishedBundle::certificates)
+                    .orElse(List.of());
         }
 
-        private boolean write(String namespace, Optional<ConfigMap> before, List<X509Certificate> bundle) {
+        /** Writes each copy that differs. A namespace in which that fails is skipped for a minute. */
+        void publish(List<X509Certificate> bundle) {
+            byNamespace.forEach((namespace, copy) -> {
+                if (!copy.map(PublishedBundle::certificates).equals(Optional.of(bundle))) {
+                    write(namespace, copy, bundle);
+                }
+            });
+        }
+
+        private void write(String namespace, Optional<ConfigMap> before, List<X509Certificate> bundle) {
             ConfigMapBuilder copy = before.map(ConfigMapBuilder::new)
                     .orElseGet(() -> new ConfigMapBuilder()
                             .withNewMetadata()
@@ -148,7 +158,7 @@ final class PublishedBundle {
             @Nullable Written last = written.get(namespace);
             if (last != null && last.bundle().equals(bundle)) {
                 leaveAlone(namespace, "somebody changed ConfigMap " + name + " again within a minute");
-                return true;
+                return;
             }
             try {
                 if (before.isEmpty()) {
@@ -157,14 +167,11 @@ final class PublishedBundle {
                     Ownership.update(client, wanted);
                 }
                 written.put(namespace, new Written(bundle, System.nanoTime()));
-                return true;
             } catch (KubernetesClientException e) {
-                boolean gone = before.isPresent() && e.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
-                if (gone || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-                    return false;
+                // if it is gone, the next read shows whether it is still needed
+                if (before.isEmpty() || e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                    leaveAlone(namespace, ApiError.message(e));
                 }
-                leaveAlone(namespace, ApiError.message(e));
-                return true;
             }
         }
 

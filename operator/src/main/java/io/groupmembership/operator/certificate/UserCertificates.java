@@ -11,8 +11,10 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,12 +22,10 @@ import java.util.stream.Collectors;
 /**
  * The certificates that the user or an issuer such as cert-manager keeps in two Secrets. They are read as the nodes
  * read them, and checked for all that would keep the nodes, their members and the operator from trusting each other.
- *
- * @param bundle the CAs in the nodes' Secret; empty if they are unreadable
- * @param credentials of the operator; present if they can be read, even if there is a fault
- * @param fault the first one, with the field and the Secret; it contains nothing secret
  */
-record UserCertificates(List<X509Certificate> bundle, Optional<Credentials> credentials, Optional<String> fault) {
+final class UserCertificates {
+    private UserCertificates() {}
+
     /** A Secret, and the field of {@code spec.security} that names it. */
     record Named(String field, String name, Optional<Secret> secret) {}
 
@@ -33,15 +33,18 @@ record UserCertificates(List<X509Certificate> bundle, Optional<Credentials> cred
      * @param hosts the names at which nodes are called
      * @param identifiesCallers whether the nodes need a user name for the operator
      */
-    static UserCertificates read(
+    static CertificateSet read(
             Named nodes, Named operator, List<String> hosts, boolean identifiesCallers, Instant now) {
         List<X509Certificate> bundle = List.of();
         Optional<Credentials> credentials = Optional.empty();
+        Map<String, X509Certificate> leaves = new HashMap<>();
         try {
             bundle = certificates(nodes, "ca.crt");
             Credentials own = credentials(operator, bundle);
             credentials = Optional.of(own);
             Credentials served = credentials(nodes, bundle);
+            leaves.put(nodes.name(), served.chain().getFirst());
+            leaves.put(operator.name(), own.chain().getFirst());
             check(nodes, served, CertificateRequest.NODES, Set.of(CertificateUsage.values()), now);
             checkHosts(nodes, served.chain().getFirst(), hosts);
             check(operator, own, CertificateRequest.ADMINISTRATORS, Set.of(CertificateUsage.CLIENT), now);
@@ -51,9 +54,9 @@ record UserCertificates(List<X509Certificate> bundle, Optional<Credentials> cred
                             .isEmpty()) {
                 throw new Fault(operator, "tls.crt needs exactly one common name (CN)");
             }
-            return new UserCertificates(bundle, credentials, Optional.empty());
+            return new CertificateSet(bundle, credentials, leaves, Optional.empty());
         } catch (Fault fault) {
-            return new UserCertificates(bundle, credentials, Optional.ofNullable(fault.getMessage()));
+            return new CertificateSet(bundle, credentials, leaves, Optional.ofNullable(fault.getMessage()));
         }
     }
 

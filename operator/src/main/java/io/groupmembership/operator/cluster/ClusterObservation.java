@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  *     once the status says that the cluster was formed
  * @param nodes the nodes with existing pods, by ordinal
  * @param claims the ordinals of existing volumes, whether or not a pod uses them; excludes those that never had data
- * @param perhapsUsed these ordinals and those of volumes that are being deleted, which a running pod may still use
+ * @param perhapsUsed these ordinals, and those of deleted volumes that a pod may still use
  * @param unbound the ordinals of claims that never had a volume, and are not waiting for one with data
  * @param small the ordinals of volumes whose claims request less than the spec
  * @param handMade the ordinals of claims that are not the operator's, and so are never deleted

@@ -26,11 +26,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,6 +45,8 @@ import java.util.stream.Stream;
  * nodes.
  */
 final class ClusterObserver {
+    private static final int MOST_NODES = 7;
+
     private final KubernetesClient kubernetes;
 
     ClusterObserver(KubernetesClient kubernetes) {
@@ -86,36 +90,94 @@ final class ClusterObserver {
         boolean spreadRelaxed() {
             return NodeSpread.isRelaxed(statefulSet, observation);
         }
-
-        /** Base URLs. */
-        List<URI> readyNodes() {
-            return observation.nodes().stream()
-                    .filter(node -> node.ready() && !node.terminating())
-                    .flatMap(node -> address(node.nodeId()).stream())
-                    .map(address -> http.node(address, ClusterNames.PORTS.http()))
-                    .toList();
-        }
     }
 
-    Observed see(GroupMembershipCluster cluster, NodeResources wanted, NodeHttp http) {
-        ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
-        Optional<StatefulSet> statefulSet = Optional.ofNullable(kubernetes
+    Optional<StatefulSet> statefulSet(ClusterNames names) {
+        return Optional.ofNullable(kubernetes
                         .apps()
                         .statefulSets()
                         .inNamespace(names.namespace())
                         .withName(names.statefulSet())
                         .get())
                 .filter(Ownership::isOurs);
-        Map<String, Pod> pods =
-                kubernetes.pods().inNamespace(names.namespace()).withLabels(names.selector()).list().getItems().stream()
-                        .filter(pod -> isNode(names, pod))
-                        .collect(Collectors.toMap(pod -> pod.getMetadata().getName(), Function.identity()));
-        List<PersistentVolumeClaim> claims = kubernetes
-                .persistentVolumeClaims()
-                .inNamespace(names.namespace())
+    }
+
+    /** The pods of the nodes, by name. */
+    Map<String, Pod> pods(ClusterNames names) {
+        return kubernetes.pods().inNamespace(names.namespace()).withLabels(names.selector()).list().getItems().stream()
+                .filter(pod -> isNode(names, pod))
+                .collect(Collectors.toMap(pod -> pod.getMetadata().getName(), Function.identity()));
+    }
+
+    /** Base URLs. */
+    static List<URI> readyNodes(Map<String, Pod> pods, NodeHttp http) {
+        return new TreeMap<>(pods)
+                .values().stream()
+                        .filter(pod -> isReady(pod) && pod.getMetadata().getDeletionTimestamp() == null)
+                        .flatMap(pod -> Stream.ofNullable(pod.getStatus().getPodIP()))
+                        .map(address -> http.node(address, ClusterNames.PORTS.http()))
+                        .toList();
+    }
+
+    /** A StatefulSet finds its claims by name, so a claim without our labels may be a node's volume too. */
+    private List<PersistentVolumeClaim> claims(ClusterNames names) {
+        var inNamespace = kubernetes.persistentVolumeClaims().inNamespace(names.namespace());
+        Map<String, PersistentVolumeClaim> claims = new TreeMap<>();
+        inNamespace
                 .withLabels(names.selector())
                 .list()
-                .getItems();
+                .getItems()
+                .forEach(claim -> claims.put(claim.getMetadata().getName(), claim));
+        for (int ordinal = 0; ordinal < MOST_NODES; ordinal++) {
+            claims.computeIfAbsent(
+                    names.claim(ordinal), name -> inNamespace.withName(name).get());
+        }
+        return List.copyOf(claims.values());
+    }
+
+    /**
+     * Adds the nodes that have no claim but may still run: a pod keeps its volume if somebody forces the claim away. It
+     * may have lost its labels too, so it is read by name.
+     */
+    private Set<Integer> perhapsUsed(ClusterNames names, List<NodeSeen> nodes, Set<Integer> claimed) {
+        Set<Integer> used = new HashSet<>(claimed);
+        nodes.stream()
+                .flatMap(node -> node.state().stream())
+                .flatMap(state -> state.peers().stream())
+                .map(peer -> ClusterNames.ordinal(ClusterNames.nodeId(peer.peerId())))
+                .distinct()
+                .filter(ordinal -> !claimed.contains(ordinal))
+                .filter(ordinal -> Optional.ofNullable(kubernetes
+                                .pods()
+                                .inNamespace(names.namespace())
+                                .withName(names.nodeId(ordinal))
+                                .get())
+                        .map(pod -> pod.getSpec().getNodeName())
+                        .isPresent())
+                .forEach(used::add);
+        return used;
+    }
+
+    /** By giving a claim the cluster's labels, its creator has asked for the size in the spec. */
+    static boolean followsSpec(ClusterNames names, PersistentVolumeClaim claim) {
+        return Ownership.isOurs(claim)
+                || claim.getMetadata()
+                        .getLabels()
+                        .entrySet()
+                        .containsAll(names.selector().entrySet());
+    }
+
+    /** @param pods read after the StatefulSet */
+    Observed see(
+            GroupMembershipCluster cluster,
+            NodeResources wanted,
+            Optional<StatefulSet> statefulSet,
+            Map<String, Pod> pods,
+            NodeHttp http) {
+        ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
+        List<PersistentVolumeClaim> claims = claims(names);
+        List<NodeSeen> nodes =
+                nodes(new NodeAdmin(http), pods, new PodTemplates(statefulSet, revision -> revision(names, revision)));
         List<Secret> identities = identities(names);
         ClusterObservation observation = new ClusterObservation(
                 names,
@@ -130,14 +192,17 @@ final class ClusterObserver {
                 statefulSet.map(set -> set.getSpec().getReplicas()),
                 statefulSet.filter(wanted::hasOtherClaims).isPresent()
                         && cluster.getStatus().clusterId() == null,
-                nodes(new NodeAdmin(http), pods, new PodTemplates(statefulSet, revision -> revision(names, revision))),
+                nodes,
                 ordinals(
                         names,
                         claims,
                         claim -> mayHaveData(claim) && claim.getMetadata().getDeletionTimestamp() == null),
-                ordinals(names, claims, ClusterObserver::mayHaveData),
+                perhapsUsed(names, nodes, ordinals(names, claims, ClusterObserver::mayHaveData)),
                 ordinals(names, claims, claim -> !mayHaveData(claim)),
-                ordinals(names, claims, claim -> mayHaveData(claim) && wanted.isTooSmall(claim)),
+                ordinals(
+                        names,
+                        claims,
+                        claim -> mayHaveData(claim) && wanted.isTooSmall(claim) && followsSpec(names, claim)),
                 ordinals(names, claims, claim -> !Ownership.isOurs(claim)));
         return new Observed(observation, pods, statefulSet, claims, identities, http);
     }

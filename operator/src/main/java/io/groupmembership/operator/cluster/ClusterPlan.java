@@ -45,10 +45,11 @@ import java.util.stream.Stream;
  *   <li>C has no active majority: wait. Or, if the user has chosen a node to recover from and every other peer of C is
  *       known to be gone, record that the cluster continues from it. Withdraw the request if it is no longer needed.
  *   <li>C is being changed: wait.
+ *   <li>C has the size of the spec, but a node serves nobody because it was formed for a larger one: tell it.
  *   <li>A peer of C has lost its volume, and its node is back as a new peer: remove the old peer.
  *   <li>The leader can't send large snapshots, and its pod is outdated: move leadership to a node that can. If there is
  *       none yet and C is to grow, restart a follower first, unless the majority needs it.
- *   <li>S is too small: increase it, unless there is an old volume at one of the new ordinals.
+ *   <li>S is too small: increase it, unless we have an old volume at one of the new ordinals.
  *   <li>Nodes wait to be admitted: admit the first of them. If C has three or five nodes, wait until two can be
  *       admitted, so that C does not stay at an even size.
  *   <li>C is too large: move leadership away from the nodes that must go, and remove the one with the highest ordinal.
@@ -98,6 +99,7 @@ final class ClusterPlan {
                         plan::majority,
                         plan::recoveryOver,
                         plan::changeInProgress,
+                        plan::correctedSize,
                         plan::wipedPeer,
                         plan::oldLeader,
                         plan::raise,
@@ -293,6 +295,18 @@ final class ClusterPlan {
                 : Optional.of(new Wait("ConfigurationChanging", "the Raft configuration is being changed"));
     }
 
+    private Optional<ClusterStep> correctedSize() {
+        return seen.nodes().stream()
+                .filter(node -> seen.configuration().size() >= seen.wanted() && seen.votes(node) && node.takesPart())
+                .filter(node -> node.state()
+                        .filter(state -> state.peers().equals(seen.configuration()))
+                        .map(RaftState::awaitedPeers)
+                        .filter(awaited -> awaited > seen.configuration().size())
+                        .isPresent())
+                .findFirst()
+                .map(node -> new Form(node.nodeId(), node.peerId(), node.isPeer(known().founder()), seen.wanted()));
+    }
+
     private Optional<ClusterStep> wipedPeer() {
         for (RaftState.Peer peer : seen.wipedPeers()) {
             Optional<NodeSeen> successor = seen.node(ClusterNames.nodeId(peer.peerId()))
@@ -337,7 +351,8 @@ final class ClusterPlan {
         }
         Optional<Integer> leftOver = seen.claims().stream()
                 .filter(ordinal -> ordinal >= replicas() && ordinal < seen.wanted())
-                .filter(ordinal -> !seen.votingOrdinals().contains(ordinal))
+                // a hand-made claim may be new; if it is not, that shows before its node is admitted
+                .filter(ordinal -> !seen.votingOrdinals().contains(ordinal) && mayDeleteClaim(ordinal))
                 .min(Integer::compare);
         return Optional.of(leftOver.<ClusterStep>map(ordinal -> new Refuse(
                         "StaleVolume",
@@ -375,6 +390,13 @@ final class ClusterPlan {
                             .toList())));
         }
         NodeSeen next = waiting.getFirst();
+        if (seen.handMade().contains(next.ordinal())
+                && !next.state().orElseThrow().peers().isEmpty()) {
+            return Optional.of(new Refuse(
+                    "StaleVolume",
+                    "your claim data-" + next.nodeId() + " has the data of an earlier node: replace it by an empty one,"
+                            + " and delete the pod"));
+        }
         List<RaftState.Peer> peers = new ArrayList<>(now);
         peers.add(seen.names().peer(next.peerId()));
         return Optional.of(configure("admit " + next.nodeId(), peers));
@@ -398,6 +420,8 @@ final class ClusterPlan {
                 .toList();
         long able = seen.nodes().stream()
                 .filter(node -> node.ordinal() != highest && seen.votes(node) && node.takesPart())
+                // a drain may have evicted it
+                .filter(node -> !node.terminating())
                 .count();
         if (able < rest.size() / 2 + 1) {
             return Optional.of(new Refuse(

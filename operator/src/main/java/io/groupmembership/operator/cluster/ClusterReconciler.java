@@ -1,6 +1,7 @@
 package io.groupmembership.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.crds.ApiGroup;
@@ -9,13 +10,16 @@ import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.node.NodeHttp;
+import io.groupmembership.operator.kubernetes.ApiError;
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.Ownership;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.RetryInfo;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
@@ -27,10 +31,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,15 +60,17 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private static final Duration WHILE_WAITING = Duration.ofSeconds(1);
     private static final Duration AFTER_A_STEP = Duration.ofMillis(100);
 
+    /** How often a failure that may pass is retried before it is reported. */
+    private static final int RETRIES = 3;
+
     private static final String STEP_FAILED = "StepFailed";
     private static final String REFUSED = "KubernetesRefused";
     private static final String LOOK_FAILED = "LookFailed";
-    private static final String BAD_CERTIFICATE = "BadCertificate";
     private static final String PAUSED = "Paused";
 
     /** The reasons for waiting that are worth an event. */
     private static final Set<String> WARNINGS =
-            Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, LOOK_FAILED, BAD_CERTIFICATE);
+            Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, LOOK_FAILED, SecurityChange.BAD_CERTIFICATE);
 
     private final Platform platform;
     private final ClusterObserver observer;
@@ -109,46 +117,122 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     @Override
     public UpdateControl<GroupMembershipCluster> reconcile(
             GroupMembershipCluster cluster, Context<GroupMembershipCluster> context) throws InterruptedException {
+        ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
         NodeResources wanted = new NodeResources(cluster, defaultImage, platform.choosesUsers());
-        Namesakes namesakes = observer.namesakes(cluster, wanted);
-        Optional<ClusterStep.Refuse> nameTaken = namesakes.refusal();
-        boolean isNew = cluster.getStatus().observedGeneration() == null;
-        Optional<ClusterStep.Wait> former = namesakes.former();
-        if (isNew && former.isPresent()) {
-            return patch(cluster, unseen(cluster, Status.FALSE, former.get())).rescheduleAfter(WHILE_WAITING);
+        if (cluster.getStatus().observedGeneration() == null) {
+            Optional<UpdateControl<GroupMembershipCluster>> notYet = refuseNew(cluster, wanted);
+            if (notYet.isPresent()) {
+                return notYet.get();
+            }
         }
-        if (isNew && nameTaken.isPresent()) {
-            return refuse(cluster, nameTaken.get());
+        Optional<StatefulSet> statefulSet = observer.statefulSet(names);
+        SecurityInUse inUse = SecurityInUse.read(cluster, statefulSet);
+        NodeConnections.Connected nodes = connections.of(cluster, wanted.owned(), inUse.certificates());
+        Map<String, Pod> pods = observer.pods(names);
+        // before anything else can fail: the groups need only the nodes
+        groups.seen(cluster);
+        if (cluster.getStatus().clusterId() != null) {
+            groups.follow(
+                    cluster,
+                    ClusterObserver.readyNodes(pods, nodes.http()),
+                    nodes.http().client());
         }
-        NodeHttp http = connections.of(cluster, wanted.owned());
-        ClusterObserver.Observed sight = observer.see(cluster, wanted, http);
+        ClusterObserver.Observed sight = observer.see(cluster, wanted, statefulSet, pods, nodes.http());
+        Optional<ClusterStep.Refuse> nameTaken =
+                observer.namesakes(cluster, wanted).refusal();
         if (observer.isReplaced(cluster)) {
-            return UpdateControl.noUpdate();
+            // JOSDK keeps one timer for each name, so this replaces that of the new cluster
+            return UpdateControl.<GroupMembershipCluster>noUpdate().rescheduleAfter(WHILE_WAITING);
         }
-        ClusterStep step = ClusterPlan.next(sight.observation());
-        if (step instanceof ClusterStep.Done) {
-            step = HeartbeatCheck.of(cluster, sight);
-        }
-        Optional<String> fault = connections.fault(cluster);
-        if (fault.isPresent()) {
-            // a node that is started or restarted now would not come back
-            step = new ClusterStep.Wait(BAD_CERTIFICATE, fault.get());
-        }
+        SecurityChange security = new SecurityChange(
+                cluster.getSpec().securityOrDefault(),
+                inUse,
+                nodes.certificates(),
+                connections.members(ClusterKey.of(cluster)));
+        List<ClusterWarning> warnings = new ArrayList<>();
+        ClusterStep step = plan(cluster, sight, security);
         if (nameTaken.isPresent()) {
             // as in a pause, the certificates and the groups go on
             step = nameTaken.get();
         } else if (!isPaused(cluster)) {
-            execution.apply(wanted, sight);
-            step = carryOut(step, wanted, sight);
+            SecurityInUse next = statefulSet.isEmpty()
+                    ? inUse
+                    : security.next(sight.observation(), clock.instant(), connections.trustWait());
+            step = act(step, wanted.with(next), sight, warnings);
         } else if (!(step instanceof ClusterStep.Done)) {
             step = new ClusterStep.Wait(PAUSED, "paused before: " + StepText.of(step));
         }
         tell(cluster, step);
-        groups.seen(cluster);
-        if (sight.observation().identity().isPresent()) {
-            groups.follow(cluster, sight.readyNodes(), http.client());
+        warnings.addAll(security.warnings());
+        groups.warning(cluster).ifPresent(warnings::add);
+        smallClaims(wanted, sight).ifPresent(warnings::add);
+        return update(cluster, sight, step, warnings, nodes.certificates().overdue());
+    }
+
+    /** A new cluster gets no object until it can get all. */
+    private Optional<UpdateControl<GroupMembershipCluster>> refuseNew(
+            GroupMembershipCluster cluster, NodeResources wanted) {
+        Namesakes namesakes = observer.namesakes(cluster, wanted);
+        return namesakes
+                .former()
+                .map(former ->
+                        patch(cluster, unseen(cluster, Status.FALSE, former)).rescheduleAfter(WHILE_WAITING))
+                .or(() -> namesakes.refusal().map(taken -> refuse(cluster, taken)));
+    }
+
+    private ClusterStep plan(GroupMembershipCluster cluster, ClusterObserver.Observed sight, SecurityChange security)
+            throws InterruptedException {
+        Optional<ClusterStep.Wait> blocked =
+                security.blocked(sight.observation().names());
+        if (blocked.isPresent()) {
+            return blocked.get();
         }
-        return update(cluster, sight, step);
+        ClusterStep step = ClusterPlan.next(sight.observation());
+        if (!(step instanceof ClusterStep.Done)) {
+            return step;
+        }
+        Optional<ClusterStep.Wait> unfinished = security.unfinished(connections.trustWait());
+        return unfinished.isPresent() ? unfinished.get() : HeartbeatCheck.of(cluster, sight);
+    }
+
+    /** Takes the step, unless it needs an object that was refused. Adds the refusals that it does not return. */
+    private ClusterStep act(
+            ClusterStep step, NodeResources wanted, ClusterObserver.Observed sight, List<ClusterWarning> warnings)
+            throws InterruptedException {
+        StepExecution.Refusals refused = execution.apply(wanted, sight);
+        List<String> messages = new ArrayList<>();
+        for (KubernetesClientException refusal : refused.all()) {
+            if (mayPass(refusal)) {
+                throw refusal;
+            }
+            messages.add(ApiError.message(refusal));
+        }
+        boolean needsThem = switch (step) {
+            case ClusterStep.Done _ -> true;
+            case ClusterStep.Wait wait -> wait.reason().equals(ClusterPlan.APPLYING);
+            case ClusterStep.RaiseReplicas _, ClusterStep.LowerReplicas _, ClusterStep.RestartPod _ ->
+                refused.holdsPods();
+            default -> false;
+        };
+        ClusterStep taken = needsThem && !messages.isEmpty()
+                ? new ClusterStep.Refuse(REFUSED, messages.removeFirst())
+                : carryOut(step, wanted, sight);
+        ClusterWarning.of(REFUSED, messages).ifPresent(warnings::add);
+        return taken;
+    }
+
+    private static Optional<ClusterWarning> smallClaims(NodeResources wanted, ClusterObserver.Observed sight) {
+        return ClusterWarning.of(
+                "ClaimTooSmall",
+                IntStream.range(0, sight.observation().wanted())
+                        .mapToObj(sight::claim)
+                        .flatMap(Optional::stream)
+                        .filter(claim -> wanted.isTooSmall(claim)
+                                && !ClusterObserver.followsSpec(
+                                        sight.observation().names(), claim))
+                        .map(claim ->
+                                "your " + Ownership.name(claim) + " is smaller than spec.storage.size: enlarge it")
+                        .toList());
     }
 
     /** Certificates are renewed even while the operator is paused: otherwise the members would be lost. */
@@ -162,26 +246,21 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     @Override
     public ErrorStatusUpdateControl<GroupMembershipCluster> updateErrorStatus(
             GroupMembershipCluster cluster, Context<GroupMembershipCluster> context, Exception failure) {
-        Optional<ClusterStep.Wait> step = failed(failure);
-        step.ifPresent(said -> tell(cluster, said));
-        return step.map(said -> ErrorStatusUpdateControl.patchStatus(
-                        withStatus(cluster, unseen(cluster, Status.UNKNOWN, said))))
-                .orElseGet(ErrorStatusUpdateControl::defaultErrorProcessing);
+        int retries = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);
+        if (failure instanceof InterruptedException
+                || (failure instanceof KubernetesClientException refusal && mayPass(refusal) && retries < RETRIES)) {
+            return ErrorStatusUpdateControl.defaultErrorProcessing();
+        }
+        ClusterStep.Wait step = failure instanceof KubernetesClientException refusal
+                ? new ClusterStep.Wait(REFUSED, ApiError.message(refusal))
+                : new ClusterStep.Wait(LOOK_FAILED, failure.toString());
+        tell(cluster, step);
+        return ErrorStatusUpdateControl.patchStatus(withStatus(cluster, unseen(cluster, Status.UNKNOWN, step)));
     }
 
-    /** Empty if there is nothing to report, or nobody to report it to. */
-    private static Optional<ClusterStep.Wait> failed(Exception failure) {
-        return switch (failure) {
-            case InterruptedException _ -> Optional.empty();
-            // somebody else has changed the object, or it is another cluster now: reconcile again
-            case KubernetesClientException refusal
-            when refusal.getStatus() == null || refusal.getCode() == HttpURLConnection.HTTP_CONFLICT ->
-                Optional.empty();
-            case KubernetesClientException refusal ->
-                Optional.of(new ClusterStep.Wait(
-                        REFUSED, String.valueOf(refusal.getStatus().getMessage())));
-            default -> Optional.of(new ClusterStep.Wait(LOOK_FAILED, failure.toString()));
-        };
+    /** No answer has come, or somebody else has changed the object: the next reconcile will probably work. */
+    private static boolean mayPass(KubernetesClientException failure) {
+        return failure.getStatus() == null || failure.getCode() == HttpURLConnection.HTTP_CONFLICT;
     }
 
     private GroupMembershipClusterStatus unseen(GroupMembershipCluster cluster, Status ready, ClusterStep.Wait step) {
@@ -210,16 +289,21 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             return step;
         } catch (NodeAdmin.RefusedException e) {
             return new ClusterStep.Refuse("NodeRefused", StepText.of(step) + ": " + e.getMessage());
+        } catch (StepExecution.BudgetSpentException e) {
+            return new ClusterStep.Wait(
+                    "DisruptionBudget",
+                    StepText.of(step)
+                            + ". Waiting until its PodDisruptionBudget allows that: all other nodes must be ready");
         } catch (KubernetesClientException e) {
-            if (step instanceof ClusterStep.GrowVolume && e.getStatus() != null) {
-                // the cluster works on its present volumes
-                String back = sight.smallestClaim()
-                        .map(size -> ". To take the change back, set spec.storage.size to " + size)
-                        .orElse("");
-                return new ClusterStep.Refuse(
-                        REFUSED, StepText.of(step) + ": " + e.getStatus().getMessage() + back);
+            if (mayPass(e)) {
+                throw e;
             }
-            throw e;
+            // the cluster works on its present volumes
+            String back = sight.smallestClaim()
+                    .filter(_ -> step instanceof ClusterStep.GrowVolume)
+                    .map(size -> ". To take the change back, set spec.storage.size to " + size)
+                    .orElse("");
+            return new ClusterStep.Refuse(REFUSED, StepText.of(step) + ": " + ApiError.message(e) + back);
         } catch (IOException e) {
             LOG.info("{}: {} failed: {}", sight.observation().names().name(), StepText.of(step), e.toString());
             return new ClusterStep.Wait(STEP_FAILED, StepText.of(step) + ": " + e.getMessage());
@@ -243,11 +327,13 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     }
 
     private UpdateControl<GroupMembershipCluster> update(
-            GroupMembershipCluster cluster, ClusterObserver.Observed sight, ClusterStep step) {
-        List<ClusterWarning> warnings = Stream.of(
-                        ClusterWarning.of("CaNotPublished", connections.unpublished(cluster)), groups.warning(cluster))
-                .flatMap(Optional::stream)
-                .toList();
+            GroupMembershipCluster cluster,
+            ClusterObserver.Observed sight,
+            ClusterStep step,
+            List<ClusterWarning> warnings,
+            Optional<Finding> overdue) {
+        overdue.filter(finding -> finding.status() == Status.TRUE)
+                .ifPresent(finding -> events.warnWhileItLasts(cluster, finding.reason(), finding.message()));
         warnings.forEach(warning -> events.warnWhileItLasts(cluster, warning.reason(), warning.message()));
         GroupMembershipClusterStatus.Builder before = cluster.getStatus().toBuilder();
         sight.smallestClaim().ifPresent(before::storageSize);
@@ -266,7 +352,11 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 cluster.getMetadata().getGeneration(),
                 clock.instant());
         status = ClusterReport.with(
-                status, groups.findings(cluster), cluster.getMetadata().getGeneration(), clock.instant());
+                status,
+                Stream.concat(groups.findings(cluster).stream(), overdue.stream())
+                        .toList(),
+                cluster.getMetadata().getGeneration(),
+                clock.instant());
         Duration delay = switch (step) {
             case ClusterStep.Done _, ClusterStep.Refuse _ -> WHEN_DONE;
             case ClusterStep.Wait _ -> WHILE_WAITING;

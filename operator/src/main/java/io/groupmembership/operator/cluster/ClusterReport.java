@@ -14,11 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Creates the status of a cluster from what was observed and the step that followed. */
 public final class ClusterReport {
+    private static final Set<String> NEED_NO_CHECK = Set.of(
+            GroupMembershipClusterStatus.READY,
+            GroupMembershipClusterStatus.FORMED,
+            GroupMembershipClusterStatus.PAUSED);
+
     private ClusterReport() {}
 
     /**
@@ -61,14 +68,19 @@ public final class ClusterReport {
     }
 
     /**
-     * The status after a reconcile that failed before the cluster was observed: everything else stays as it was.
+     * The status after a reconcile that failed before the cluster was observed. The conditions that it would have checked
+     * become unknown, and everything else stays as it was.
      *
      * @param ready unknown if there may be nodes
      */
     static GroupMembershipClusterStatus unseen(
             GroupMembershipClusterStatus before, Status ready, ClusterStep.Wait why, long generation, Instant now) {
+        Stream<Finding> unchecked = before.conditions().stream()
+                .map(Condition::getType)
+                .filter(type -> !NEED_NO_CHECK.contains(type))
+                .map(type -> new Finding(type, Status.UNKNOWN, "NotChecked", "see the condition Ready"));
         Finding finding = new Finding(GroupMembershipClusterStatus.READY, ready, why.reason(), why.message());
-        return with(before, List.of(finding), generation, now);
+        return with(before, Stream.concat(Stream.of(finding), unchecked).toList(), generation, now);
     }
 
     /** The status of a cluster that is refused before it was observed. */

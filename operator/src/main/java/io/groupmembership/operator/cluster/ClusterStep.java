@@ -25,7 +25,7 @@ public sealed interface ClusterStep {
     record RecordIdentity(String founder, long recoveryEpoch) implements ClusterStep {}
 
     /**
-     * Tells a node with an empty volume which cluster it belongs to.
+     * Tells a node which cluster it belongs to, and how large that is.
      *
      * @param minimumPeers how many peers the cluster must have had before this node serves clients
      */
@@ -52,7 +52,7 @@ public sealed interface ClusterStep {
     /** Requests a larger volume for a node, which keeps its data and needs no restart. */
     record GrowVolume(int ordinal) implements ClusterStep {}
 
-    /** Deletes a pod, so that it is recreated from the current template. */
+    /** Evicts a pod, so that it is recreated from the current template. */
     record RestartPod(String nodeId, String why) implements ClusterStep {}
 
     /** Something must happen first, and will happen by itself. */

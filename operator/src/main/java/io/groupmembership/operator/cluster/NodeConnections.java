@@ -7,13 +7,16 @@ import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.CertificateTimes;
+import io.groupmembership.operator.certificate.CertificateUse;
 import io.groupmembership.operator.certificate.ClusterCertificates;
+import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.node.NodeHttp;
 import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.tls.GivenTls;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +51,11 @@ public final class NodeConnections {
         this.clock = clock;
     }
 
-    /** Returns the current client for the nodes, after renewing certificates that are due. */
-    NodeHttp of(GroupMembershipCluster cluster, ObjectMeta owned) {
+    /** The client for the nodes, and what is known about the certificates. */
+    record Connected(NodeHttp http, ClusterCertificates.Outcome certificates) {}
+
+    /** Renews certificates that are due. Whatever fails in that, it returns the client. */
+    Connected of(GroupMembershipCluster cluster, ObjectMeta owned, CertificateUse use) {
         ClusterKey key = ClusterKey.of(cluster);
         String uid = cluster.getMetadata().getUid();
         Connection before = connections.get(key);
@@ -57,26 +63,31 @@ public final class NodeConnections {
             before.http().close();
         }
         if (!connections.containsKey(key)) {
-            RestoredSecrets.adopt(kubernetes, ClusterNames.of(key), owned);
+            try {
+                RestoredSecrets.adopt(kubernetes, ClusterNames.of(key), owned);
+            } catch (KubernetesClientException e) {
+                LOG.warn("the Secrets of {} may outlast it: {}", key, ApiError.message(e));
+            }
         }
+        Security security = cluster.getSpec().securityOrDefault();
         Connection connection = connections.computeIfAbsent(
-                key,
-                _ -> cluster.getSpec().securityOrDefault().usesTls()
-                        ? tls(uid, key, owned)
-                        : new Plain(uid, NodeHttp.plain()));
-        connection.lookAfter(new Wanted(
-                cluster.getSpec().securityOrDefault(), cluster.getSpec().replicasOrDefault()));
-        return connection.http();
+                key, _ -> security.usesTls() ? tls(uid, key, owned) : new Plain(uid, NodeHttp.plain()));
+        return new Connected(
+                connection.http(),
+                connection.lookAfter(new Wanted(security, use, cluster.getSpec().replicasOrDefault())));
     }
 
-    /** What was wrong with the user's own certificates when they were last read. */
-    Optional<String> fault(GroupMembershipCluster cluster) {
-        return Optional.ofNullable(connections.get(ClusterKey.of(cluster))).flatMap(Connection::fault);
+    Duration trustWait() {
+        return times.trust();
     }
 
-    /** The namespaces with members that the CAs could not be written to, each with the reason. */
-    List<String> unpublished(GroupMembershipCluster cluster) {
-        return connections.get(ClusterKey.of(cluster)) instanceof Secured secured ? secured.unpublished() : List.of();
+    /** The pods that may be members of a cluster; empty while they are not known. */
+    Optional<List<PodInfo>> members(ClusterKey key) {
+        return pods.hasSynced()
+                ? Optional.of(pods.all()
+                        .filter(pod -> !pod.hasEnded() && pod.cluster().equals(Optional.of(key)))
+                        .toList())
+                : Optional.empty();
     }
 
     private Connection tls(String uid, ClusterKey key, ObjectMeta owned) {
@@ -117,7 +128,7 @@ public final class NodeConnections {
         Optional.ofNullable(connections.remove(cluster)).map(Connection::http).ifPresent(NodeHttp::close);
     }
 
-    private record Wanted(Security security, int nodes) {}
+    private record Wanted(Security security, CertificateUse use, int nodes) {}
 
     private sealed interface Connection {
         /** The UID of the cluster, because another one may get its name later. */
@@ -125,10 +136,8 @@ public final class NodeConnections {
 
         NodeHttp http();
 
-        default void lookAfter(Wanted wanted) {}
-
-        default Optional<String> fault() {
-            return Optional.empty();
+        default ClusterCertificates.Outcome lookAfter(Wanted wanted) {
+            return ClusterCertificates.Outcome.NONE;
         }
 
         default void publishToNewNamespaces() {}
@@ -143,7 +152,7 @@ public final class NodeConnections {
         private final ClusterCertificates certificates;
         private final ClusterKey key;
         private Optional<Wanted> last = Optional.empty();
-        private Optional<String> fault = Optional.empty();
+        private ClusterCertificates.Outcome outcome = ClusterCertificates.Outcome.NONE;
         private Set<String> published = Set.of();
         private long dueNanos = System.nanoTime();
 
@@ -166,39 +175,24 @@ public final class NodeConnections {
         }
 
         @Override
-        public synchronized void lookAfter(Wanted wanted) {
+        public synchronized ClusterCertificates.Outcome lookAfter(Wanted wanted) {
             if (last.filter(wanted::equals).isPresent() && System.nanoTime() - dueNanos < 0) {
-                return;
+                return outcome;
             }
-            Set<String> namespaces = namespaces(key);
-            ClusterCertificates.Outcome outcome = certificates.reconcile(
-                    wanted.security(), ClusterNames.of(key).hosts(wanted.nodes()));
+            published = namespaces(key);
+            outcome = certificates.reconcile(
+                    wanted.security(), wanted.use(), ClusterNames.of(key).hosts(wanted.nodes()));
             dueNanos = System.nanoTime() + outcome.again().toNanos();
             last = Optional.of(wanted);
-            published = namespaces;
-            fault = outcome.fault();
             outcome.credentials().ifPresent(found -> tls.use(found.key(), found.chain(), found.bundle()));
-        }
-
-        @Override
-        public synchronized Optional<String> fault() {
-            return fault;
-        }
-
-        synchronized List<String> unpublished() {
-            return certificates.unpublished();
+            return outcome;
         }
 
         @Override
         public synchronized void publishToNewNamespaces() {
-            if (last.isEmpty() || published.containsAll(namespaces(key))) {
-                return;
-            }
-            dueNanos = System.nanoTime();
-            try {
-                lookAfter(last.get());
-            } catch (KubernetesClientException e) {
-                LOG.warn("can't publish the CAs of {}: {}", key, e.getMessage());
+            if (last.isPresent() && !published.containsAll(namespaces(key))) {
+                dueNanos = System.nanoTime();
+                var _ = lookAfter(last.get());
             }
         }
     }

@@ -81,17 +81,33 @@ final class NodeResources {
     private final GroupMembershipCluster cluster;
     private final ClusterNames names;
     private final String image;
+    private final SecurityInUse inUse;
     private final NodeSecurity security;
     private final boolean userChosen;
 
     /** @param userChosen whether Kubernetes chooses the user and group of the pods */
     NodeResources(GroupMembershipCluster cluster, String defaultImage, boolean userChosen) {
+        this(
+                cluster,
+                defaultImage,
+                userChosen,
+                SecurityInUse.of(cluster.getSpec().securityOrDefault()));
+    }
+
+    private NodeResources(
+            GroupMembershipCluster cluster, String defaultImage, boolean userChosen, SecurityInUse inUse) {
+        this.inUse = inUse;
         this.userChosen = userChosen;
         this.cluster = cluster;
         this.names = ClusterNames.of(ClusterKey.of(cluster));
         String wanted = cluster.getSpec().image();
         this.image = wanted == null ? defaultImage : wanted;
-        this.security = new NodeSecurity(cluster.getSpec(), names);
+        this.security = new NodeSecurity(cluster.getSpec(), names, inUse);
+    }
+
+    /** The same objects, with the security that the nodes may have now. */
+    NodeResources with(SecurityInUse next) {
+        return new NodeResources(cluster, image, userChosen, next);
     }
 
     /** Publishes each node's name as soon as it has an address, because nodes need it before they are ready. */
@@ -198,18 +214,23 @@ final class NodeResources {
                 .build();
     }
 
-    /** The objects that are kept as they should be, except the StatefulSet. */
-    Stream<HasMetadata> applied() {
+    /** The objects without which a node does not work. */
+    Stream<HasMetadata> needed() {
         return Stream.concat(
-                Stream.of(nodesService(), clientService(), disruptionBudget(), serviceAccount(), podLooks()),
+                Stream.of(nodesService(), serviceAccount(), podLooks()),
                 security.asksKubernetes() ? Stream.of(accessReviews()) : Stream.of());
+    }
+
+    /** The other objects that are kept as they should be, except the StatefulSet. */
+    Stream<HasMetadata> others() {
+        return Stream.of(clientService(), disruptionBudget());
     }
 
     /** All objects that the operator creates for this spec by name, some without their contents. */
     Stream<HasMetadata> named() {
         Security spec = cluster.getSpec().securityOrDefault();
         List<HasMetadata> all = new ArrayList<>(List.of(statefulSet(0)));
-        applied().forEach(all::add);
+        Stream.concat(needed(), others()).forEach(all::add);
         List<String> secrets = new ArrayList<>(List.of(names.heartbeatSecret(), names.identitySecret(0)));
         if (spec.usesTls()) {
             String bundle = ClusterCertificates.bundleName(names.namespace(), names.name());
@@ -232,6 +253,7 @@ final class NodeResources {
         return new StatefulSetBuilder()
                 .withNewMetadataLike(meta(names.statefulSet()))
                 .addToAnnotations(GENERATION, generation())
+                .addToAnnotations(inUse.annotations())
                 .endMetadata()
                 .withNewSpec()
                 .withReplicas(replicas)

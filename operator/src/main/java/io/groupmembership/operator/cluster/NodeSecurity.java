@@ -2,6 +2,9 @@ package io.groupmembership.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.KeyToPathBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -9,10 +12,11 @@ import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.AllowedNamespaces;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Security;
-import io.groupmembership.crds.Security.Access;
+import io.groupmembership.operator.certificate.CertificateUse;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The settings and volumes with which a node identifies itself and authenticates its callers. */
 final class NodeSecurity {
@@ -27,15 +31,31 @@ final class NodeSecurity {
     private final GroupMembershipClusterSpec spec;
     private final Security security;
     private final ClusterNames names;
+    private final SecurityInUse inUse;
 
-    NodeSecurity(GroupMembershipClusterSpec spec, ClusterNames names) {
+    NodeSecurity(GroupMembershipClusterSpec spec, ClusterNames names, SecurityInUse inUse) {
+        this.inUse = inUse;
         this.spec = spec;
         this.security = spec.securityOrDefault();
         this.names = names;
     }
 
     boolean asksKubernetes() {
-        return security.accessOrDefault() == Access.KUBERNETES;
+        return !inUse.open();
+    }
+
+    static boolean asksKubernetes(PodSpec pod) {
+        return pod.getContainers().stream()
+                .flatMap(container -> container.getEnv().stream())
+                .anyMatch(variable -> variable.getName().equals("GM_ACCESS"));
+    }
+
+    /** The Secret with the certificate, if the pod mounts it whole. */
+    static Optional<String> secret(PodSpec pod) {
+        return pod.getVolumes().stream()
+                .filter(volume -> volume.getName().equals("tls") && volume.getSecret() != null)
+                .map(volume -> volume.getSecret().getSecretName())
+                .findFirst();
     }
 
     /** The scheme of the node's HTTP port, for probes. */
@@ -90,17 +110,45 @@ final class NodeSecurity {
     List<Volume> volumes() {
         List<Volume> volumes = new ArrayList<>();
         if (security.usesTls()) {
-            String theirs = security.nodeSecretName();
-            volumes.add(new VolumeBuilder()
-                    .withName("tls")
-                    .withNewSecret()
-                    .withSecretName(theirs == null ? ClusterCertificates.nodeSecret(names.name()) : theirs)
-                    .withDefaultMode(READABLE_BY_THE_GROUP)
-                    .endSecret()
-                    .build());
+            volumes.add(tls());
         }
         volumes.add(kubernetes());
         return volumes;
+    }
+
+    private Volume tls() {
+        String secret = inUse.certificates()
+                .source()
+                .map(CertificateUse.UserSecrets::nodes)
+                .orElse(ClusterCertificates.nodeSecret(names.name()));
+        VolumeBuilder volume = new VolumeBuilder().withName("tls");
+        if (inUse.certificates().overlap().isEmpty()) {
+            return volume.withNewSecret()
+                    .withSecretName(secret)
+                    .withDefaultMode(READABLE_BY_THE_GROUP)
+                    .endSecret()
+                    .build();
+        }
+        return volume.withNewProjected()
+                .withDefaultMode(READABLE_BY_THE_GROUP)
+                .addNewSource()
+                .withNewSecret()
+                .withName(secret)
+                .withItems(file("tls.crt"), file("tls.key"))
+                .endSecret()
+                .endSource()
+                .addNewSource()
+                .withNewConfigMap()
+                .withName(ClusterCertificates.bundleName(names.namespace(), names.name()))
+                .withItems(file("ca.crt"))
+                .endConfigMap()
+                .endSource()
+                .endProjected()
+                .build();
+    }
+
+    private static KeyToPath file(String name) {
+        return new KeyToPathBuilder().withKey(name).withPath(name).build();
     }
 
     /** The same as the volume that Kubernetes mounts by default. */

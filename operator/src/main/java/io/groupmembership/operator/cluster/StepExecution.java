@@ -1,12 +1,18 @@
 package io.groupmembership.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.Eviction;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.crds.ApiGroup;
@@ -18,9 +24,12 @@ import io.groupmembership.protocol.api.RecoverRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Carries out steps. Each is conditional on what was observed, so a late one changes nothing. */
 final class StepExecution {
@@ -28,22 +37,56 @@ final class StepExecution {
             "{\"metadata\":{\"annotations\":{\"" + ApiGroup.RECOVER_FROM_ANNOTATION + "\":null}}}";
 
     private final KubernetesClient kubernetes;
+
+    /** Repeats no refused request: by then, another node may be the right one to restart. */
+    private final KubernetesClient once;
+
     private final SecureRandom random = new SecureRandom();
     private final AppliedObjects applied = new AppliedObjects(System::nanoTime);
 
     StepExecution(KubernetesClient kubernetes) {
         this.kubernetes = kubernetes;
+        this.once = kubernetes
+                .newClient(
+                        new RequestConfigBuilder(kubernetes.getConfiguration().getRequestConfig())
+                                .withRequestRetryBackoffLimit(0)
+                                .build())
+                .adapt(KubernetesClient.class);
     }
 
-    /** Updates the cluster's objects if they are due, but keeps the number of nodes. */
-    void apply(NodeResources wanted, ClusterObserver.Observed sight) {
-        wanted.applied().filter(applied::isDue).forEach(this::apply);
-        sight.identities().forEach(this::dropInstance);
-        sight.claims().forEach(this::label);
-        sight.statefulSet().ifPresent(set -> {
-            HasMetadata same = statefulSet(wanted, sight, set.getSpec().getReplicas());
-            if (applied.isDue(same, set)) {
-                apply(same);
+    /**
+     * What Kubernetes has refused.
+     *
+     * @param holdsPods whether that was something that nodes need, so that none may be started or restarted
+     */
+    record Refusals(List<KubernetesClientException> all, boolean holdsPods) {}
+
+    /** Updates the cluster's objects if they are due, but keeps the number of nodes. Each may fail by itself. */
+    Refusals apply(NodeResources wanted, ClusterObserver.Observed sight) {
+        List<KubernetesClientException> refused = new ArrayList<>();
+        each(wanted.needed().filter(applied::isDue), this::apply, refused);
+        boolean holdsPods = !refused.isEmpty();
+        each(wanted.others().filter(applied::isDue), this::apply, refused);
+        each(sight.identities().stream(), this::dropInstance, refused);
+        each(sight.claims().stream(), this::label, refused);
+        each(
+                sight.statefulSet().stream().filter(_ -> !holdsPods),
+                set -> {
+                    HasMetadata same = statefulSet(wanted, sight, set.getSpec().getReplicas());
+                    if (applied.isDue(same, set)) {
+                        apply(same);
+                    }
+                },
+                refused);
+        return new Refusals(refused, holdsPods);
+    }
+
+    private static <T> void each(Stream<T> objects, Consumer<T> write, List<KubernetesClientException> refused) {
+        objects.forEach(object -> {
+            try {
+                write.accept(object);
+            } catch (KubernetesClientException e) {
+                refused.add(e);
             }
         });
     }
@@ -136,7 +179,7 @@ final class StepExecution {
             case ClusterStep.GrowVolume volume ->
                 sight.claim(volume.ordinal()).ifPresent(claim -> enlarge(claim, wanted.volumeSize()));
             case ClusterStep.RestartPod restart ->
-                Optional.ofNullable(sight.pods().get(restart.nodeId())).ifPresent(this::delete);
+                evict(Objects.requireNonNull(sight.pods().get(restart.nodeId())));
             case ClusterStep.Wait _, ClusterStep.Refuse _, ClusterStep.Done _ -> {}
         }
     }
@@ -177,7 +220,6 @@ final class StepExecution {
         kubernetes.resource(secret).create();
     }
 
-    /** Also for a hand-made claim: by giving it the cluster's labels, its creator has asked for the size in the spec. */
     private void enlarge(PersistentVolumeClaim claim, Quantity size) {
         patch(claim, Map.of(), Map.of("resources", Map.of("requests", Map.of("storage", size))));
     }
@@ -191,6 +233,27 @@ final class StepExecution {
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         kubernetes.getKubernetesSerialization().asJson(patch));
+    }
+
+    /** The nodes' disruption budget does not allow an eviction now. */
+    static final class BudgetSpentException extends IOException {}
+
+    /** Spends the same budget as a drain, so the API server lets only one of the two take a node. */
+    private void evict(Pod pod) throws BudgetSpentException {
+        Eviction eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withNamespace(pod.getMetadata().getNamespace())
+                .withName(pod.getMetadata().getName())
+                .endMetadata()
+                .withDeleteOptions(new DeleteOptionsBuilder()
+                        .withNewPreconditions()
+                        .withUid(Ownership.require(pod).getMetadata().getUid())
+                        .endPreconditions()
+                        .build())
+                .build();
+        if (!once.pods().resource(pod).evict(eviction)) {
+            throw new BudgetSpentException();
+        }
     }
 
     private void delete(HasMetadata seen) {

@@ -4,14 +4,12 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
-import io.fabric8.kubernetes.api.model.VolumeFluent;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,10 +17,13 @@ import java.util.Optional;
  * How the sidecar verifies the nodes, and identifies itself to them: the cluster's CAs, and a token that is valid only
  * for these nodes and expires with the pod. The kubelet renews both while the pod runs.
  *
+ * <p>It gets the token even while access is open, because that can change, and a running pod can't get one later.
+ *
  * @param cas the ConfigMap with the CAs, in the pod's namespace; empty if the nodes don't use TLS
- * @param token whether the nodes authenticate their callers
  */
-public record SidecarIdentity(Optional<String> cas, boolean token) {
+public record SidecarIdentity(Optional<String> cas) {
+    static final String CA_VARIABLE = "GM_CA";
+    static final String TOKEN_VARIABLE = "GM_TOKEN_FILE";
     static final String VOLUME = "groupmembership-identity";
     private static final String DIRECTORY = "/var/run/secrets/" + ApiGroup.NAME;
     private static final long TOKEN_SECONDS = 3_600;
@@ -31,8 +32,7 @@ public record SidecarIdentity(Optional<String> cas, boolean token) {
         return new SidecarIdentity(
                 security.usesTls()
                         ? Optional.of(ClusterCertificates.bundleName(cluster.namespace(), cluster.name()))
-                        : Optional.empty(),
-                security.accessOrDefault() == Security.Access.KUBERNETES);
+                        : Optional.empty());
     }
 
     String scheme() {
@@ -40,14 +40,7 @@ public record SidecarIdentity(Optional<String> cas, boolean token) {
     }
 
     List<EnvVar> settings() {
-        List<EnvVar> settings = new ArrayList<>();
-        if (cas.isPresent()) {
-            settings.add(setting("GM_CA", "ca.crt"));
-        }
-        if (token) {
-            settings.add(setting("GM_TOKEN_FILE", "token"));
-        }
-        return settings;
+        return cas.isEmpty() ? List.of() : List.of(setting(CA_VARIABLE, "ca.crt"), setting(TOKEN_VARIABLE, "token"));
     }
 
     private static EnvVar setting(String name, String file) {
@@ -57,12 +50,8 @@ public record SidecarIdentity(Optional<String> cas, boolean token) {
                 .build();
     }
 
-    private boolean isEmpty() {
-        return cas.isEmpty() && !token;
-    }
-
     Optional<VolumeMount> mount() {
-        return isEmpty()
+        return cas.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new VolumeMountBuilder()
                         .withName(VOLUME)
@@ -72,12 +61,9 @@ public record SidecarIdentity(Optional<String> cas, boolean token) {
     }
 
     Optional<Volume> volume() {
-        if (isEmpty()) {
-            return Optional.empty();
-        }
-        VolumeFluent<VolumeBuilder>.ProjectedNested<VolumeBuilder> projected =
-                new VolumeBuilder().withName(VOLUME).withNewProjected();
-        cas.ifPresent(name -> projected
+        return cas.map(name -> new VolumeBuilder()
+                .withName(VOLUME)
+                .withNewProjected()
                 .addNewSource()
                 .withNewConfigMap()
                 .withName(name)
@@ -86,17 +72,15 @@ public record SidecarIdentity(Optional<String> cas, boolean token) {
                 .withPath("ca.crt")
                 .endItem()
                 .endConfigMap()
-                .endSource());
-        if (token) {
-            projected
-                    .addNewSource()
-                    .withNewServiceAccountToken()
-                    .withAudience(ApiGroup.NAME)
-                    .withExpirationSeconds(TOKEN_SECONDS)
-                    .withPath("token")
-                    .endServiceAccountToken()
-                    .endSource();
-        }
-        return Optional.of(projected.endProjected().build());
+                .endSource()
+                .addNewSource()
+                .withNewServiceAccountToken()
+                .withAudience(ApiGroup.NAME)
+                .withExpirationSeconds(TOKEN_SECONDS)
+                .withPath("token")
+                .endServiceAccountToken()
+                .endSource()
+                .endProjected()
+                .build());
     }
 }

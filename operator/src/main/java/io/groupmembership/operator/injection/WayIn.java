@@ -13,8 +13,12 @@ import java.util.stream.Collectors;
 
 /** How a labelled pod becomes a member. Only a pod that had the label when it was created has a sidecar. */
 public sealed interface WayIn {
-    /** @param group the one that the sidecar joins, whatever the label says now */
-    record Sidecar(String group) implements WayIn {}
+    /**
+     * @param group the one that the sidecar joins, whatever the label says now
+     * @param tls whether it calls the nodes over TLS
+     * @param token whether it can say who it is
+     */
+    record Sidecar(String group, boolean tls, boolean token) implements WayIn {}
 
     /**
      * The operator adds it as a member without an agent.
@@ -45,9 +49,13 @@ public sealed interface WayIn {
     static WayIn of(Pod pod) {
         String group = MemberPod.group(pod).orElse("");
         if (MemberPod.sidecar(pod).isPresent()) {
-            return new Sidecar(MemberPod.sidecarSetting(pod, MemberPod.GROUP_VARIABLE)
-                    .orElse(group)
-                    .intern());
+            return new Sidecar(
+                    MemberPod.sidecarSetting(pod, MemberPod.GROUP_VARIABLE)
+                            .orElse(group)
+                            .intern(),
+                    MemberPod.sidecarSetting(pod, SidecarIdentity.CA_VARIABLE).isPresent(),
+                    MemberPod.sidecarSetting(pod, SidecarIdentity.TOKEN_VARIABLE)
+                            .isPresent());
         }
         Optional<String> exemption =
                 PodRules.exemption(pod, String.valueOf(pod.getMetadata().getNamespace()));

@@ -62,7 +62,7 @@ public final class NonMemberEvents {
     }
 
     private static Optional<String> relabelled(PodInfo pod) {
-        return pod.wayIn() instanceof WayIn.Sidecar(String group) && !group.equals(pod.group())
+        return pod.wayIn() instanceof WayIn.Sidecar(String group, boolean _, boolean _) && !group.equals(pod.group())
                 ? Optional.of("its label was changed, but its sidecar can join only group " + group
                         + ". Change the label back, or create the pod again")
                 : Optional.empty();

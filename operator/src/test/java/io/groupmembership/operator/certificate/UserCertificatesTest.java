@@ -55,7 +55,7 @@ class UserCertificatesTest {
         return secret.build();
     }
 
-    private static UserCertificates read(Optional<Secret> nodes, Secret operator, boolean identifies, Instant now) {
+    private static CertificateSet read(Optional<Secret> nodes, Secret operator, boolean identifies, Instant now) {
         return UserCertificates.read(
                 new Named("nodeSecretName", "nodes", nodes),
                 new Named("operatorSecretName", "operator", Optional.of(operator)),
@@ -73,7 +73,7 @@ class UserCertificatesTest {
     void eachFormOfKeyIsReadWithItsIntermediateCertificate(KeyForm form) throws Exception {
         Secret both = secret(issuer.issue(form.name(), form, NODE + OPERATOR, NAMES));
 
-        UserCertificates read = read(Optional.of(both), both, true, Instant.now());
+        CertificateSet read = read(Optional.of(both), both, true, Instant.now());
 
         assertThat(read.fault()).isEmpty();
         assertThat(read.credentials().orElseThrow().chain()).hasSize(2);
@@ -131,7 +131,7 @@ class UserCertificatesTest {
 
     @Test
     void theOperatorKeepsItsCredentialsIfTheNodesCertificateHasExpired() {
-        UserCertificates read =
+        CertificateSet read =
                 read(Optional.of(nodes), operator, true, Instant.now().plus(Duration.ofHours(25)));
 
         assertThat(read.fault().orElseThrow()).startsWith(OF_NODES + "tls.crt expired at 20");

@@ -524,6 +524,25 @@ class ClusterPlanTest {
         }
 
         @Test
+        void aHandMadeClaimIsUsedUnlessItsNodeHasOldData() {
+            assertThat(three(5).handMade(3, 4).next()).isEqualTo(new RaiseReplicas(5));
+
+            Seen old = three(5).replicas(5)
+                    .handMade(3, 4)
+                    .admissible("4e")
+                    .configuration("", "0a", "1b", "2c", "3d")
+                    .running("3d");
+            refuses(old.next(), "StaleVolume", "your claim data-demo-3");
+        }
+
+        @Test
+        void nodesThatWereFormedForFiveAreToldThatThreeAreEnough() {
+            assertThat(three(5).awaiting(5).running("1b").next()).isEqualTo(new RaiseReplicas(5));
+            assertThat(three(3).awaiting(5).running("1b").next())
+                    .isEqualTo(new Form("demo-1", Seen.peerId("1b"), false, 3));
+        }
+
+        @Test
         void bothNewNodesAreAwaited() {
             waits(three(5).replicas(5).admissible("3d").silent(4).next(), "NodesStarting", "demo-4");
         }
@@ -543,6 +562,17 @@ class ClusterPlanTest {
 
     @Nested
     class ScalingDown {
+        @Test
+        void noNodeIsRemovedIfTheMajorityNeedsOneThatADrainHasEvicted() {
+            refuses(
+                    three(1).configuration("0a", "0a", "1b", "2c")
+                            .running("0a", "1b", "2c")
+                            .terminating(1)
+                            .next(),
+                    "UnsafeScaleDown",
+                    "only 1 of 2");
+        }
+
         @Test
         void leadershipIsMovedToANodeThatStays() {
             assertThat(five(3).next()).isEqualTo(new MoveLeadership("demo-4", "demo-0"));

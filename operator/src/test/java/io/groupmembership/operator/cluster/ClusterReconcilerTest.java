@@ -105,7 +105,7 @@ class ClusterReconcilerTest {
 
         // Then it waits until what the first one owned is gone, and begins anew
         await(() -> ready().map(Condition::getReason).equals(Optional.of("FormerCluster")));
-        assertThat(ready().orElseThrow().getMessage()).contains("Service demo-nodes");
+        assertThat(ready().orElseThrow().getMessage()).contains("Secret demo-ca");
         assertThat(looks.at(second)).isFalse();
         server.deleteOwnedBy(first);
         await(() -> looks.at(second));
@@ -131,6 +131,16 @@ class ClusterReconcilerTest {
         RetryExecution retry = controller.getConfiguration().getRetry().initExecution();
         assertThat(Stream.generate(retry::nextDelay).limit(100))
                 .allSatisfy(delay -> assertThat(delay.orElseThrow()).isBetween(1_000L, 30_000L));
+    }
+
+    @Test
+    void aRefusedObjectThatNoNodeNeedsStopsNoNode() {
+        server.refuse("poddisruptionbudgets", "exceeded quota");
+
+        create();
+
+        await(() -> ready().map(Condition::getReason).equals(Optional.of("NodesStarting")));
+        assertThat(events()).contains("KubernetesRefused: exceeded quota");
     }
 
     @Test

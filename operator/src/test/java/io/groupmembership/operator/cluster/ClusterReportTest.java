@@ -56,6 +56,17 @@ class ClusterReportTest {
     }
 
     @Test
+    void aConditionThatWasNotCheckedIsUnknown() {
+        GroupMembershipClusterStatus failed = ClusterReport.unseen(
+                status(running()), Conditions.Status.UNKNOWN, new ClusterStep.Wait("LookFailed", ""), 1, Instant.EPOCH);
+
+        assertThat(failed.conditions())
+                .filteredOn(condition -> !condition.getStatus().equals("Unknown"))
+                .extracting(Condition::getType)
+                .containsExactly("Formed");
+    }
+
+    @Test
     void aNodeThatDoesNotAnswerKeepsItsVote() {
         Seen seen = running().silent(0).silent(3);
 

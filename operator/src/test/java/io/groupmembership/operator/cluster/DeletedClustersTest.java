@@ -175,7 +175,7 @@ class DeletedClustersTest {
                 "",
                 "",
                 ClusterKey.parse(cluster, namespace),
-                new WayIn.Sidecar("payments"),
+                new WayIn.Sidecar("payments", true, true),
                 List.of("app"),
                 List.of(),
                 false,

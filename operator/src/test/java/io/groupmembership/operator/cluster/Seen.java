@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Builds what the operator may see of the cluster {@code demo}. A peer is its ordinal and a letter for its volume: 0a. */
 final class Seen {
@@ -27,6 +28,8 @@ final class Seen {
     private List<String> settling = List.of();
     private long epoch;
     private boolean released;
+    private @Nullable Integer awaitedPeers;
+    private final Set<Integer> handMade = new HashSet<>();
     private final TreeMap<Integer, NodeSeen> nodes = new TreeMap<>();
     private final Set<Integer> claims = new HashSet<>();
     private final Set<Integer> terminatingClaims = new HashSet<>();
@@ -76,6 +79,17 @@ final class Seen {
     Seen released(boolean value) {
         released = value;
         return this;
+    }
+
+    /** The size for which the nodes that are added afterwards still wait. */
+    Seen awaiting(int peers) {
+        awaitedPeers = peers;
+        return this;
+    }
+
+    Seen handMade(Integer... ordinals) {
+        handMade.addAll(List.of(ordinals));
+        return claims(ordinals);
     }
 
     /** A pod without a volume. */
@@ -320,7 +334,9 @@ final class Seen {
                 new RaftState.Contents(2, 14, 5),
                 null,
                 settling,
-                released ? null : List.of());
+                released ? null : List.of(),
+                awaitedPeers,
+                null);
     }
 
     static RaftState.Peer peer(String peer) {
@@ -363,6 +379,6 @@ final class Seen {
                 perhapsUsed(),
                 unbound,
                 small,
-                Set.of());
+                handMade);
     }
 }

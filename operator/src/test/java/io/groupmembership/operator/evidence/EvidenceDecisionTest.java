@@ -57,7 +57,7 @@ class EvidenceDecisionTest {
                 "",
                 "",
                 Optional.empty(),
-                new WayIn.Sidecar("payments"),
+                new WayIn.Sidecar("payments", true, true),
                 List.of("app", "helper"),
                 List.of(containers),
                 false,

@@ -65,7 +65,7 @@ final class MemberPods {
                 "",
                 "",
                 Optional.empty(),
-                new WayIn.Sidecar("orders"),
+                new WayIn.Sidecar("orders", true, true),
                 List.of("app"),
                 List.of(new ContainerInfo(
                         "app",

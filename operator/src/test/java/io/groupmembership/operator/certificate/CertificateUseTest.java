@@ -1,0 +1,71 @@
+package io.groupmembership.operator.certificate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.crds.Security;
+import io.groupmembership.operator.certificate.CertificateUse.Overlap;
+import io.groupmembership.operator.certificate.CertificateUse.Target;
+import io.groupmembership.operator.certificate.CertificateUse.UserSecrets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CertificateUseTest {
+    private static final Security OURS = Security.DEFAULT;
+    private static final Security THEIRS = new Security(null, null, "nodes", "operator");
+    private static final Duration WAIT = Duration.ofMinutes(5);
+    private static final Instant START = Instant.EPOCH;
+    private static final Instant LATER = START.plus(WAIT);
+    private static final Target BOTH = new Target(true, false, 2);
+
+    private static CertificateUse overlapping(Security source, int authorities, Instant since) {
+        return new CertificateUse(UserSecrets.of(source), Optional.of(new Overlap(authorities, since)));
+    }
+
+    @Test
+    void everybodyTrustsBothCasBeforeAndWhileTheNodesChangeTheirCertificate() {
+        for (Security from : List.of(OURS, THEIRS)) {
+            Security to = from.equals(OURS) ? THEIRS : OURS;
+            CertificateUse first = CertificateUse.of(from).next(to, BOTH, true, START, WAIT);
+            assertThat(first).isEqualTo(overlapping(from, 2, START));
+            assertThat(first.next(to, BOTH, true, LATER.minusSeconds(1), WAIT)).isEqualTo(first);
+            assertThat(first.next(to, BOTH, false, LATER, WAIT)).isEqualTo(first);
+
+            CertificateUse second = first.next(to, BOTH, true, LATER, WAIT);
+            assertThat(second).isEqualTo(overlapping(to, 2, START));
+            assertThat(second.next(to, BOTH, false, LATER, WAIT)).isEqualTo(second);
+
+            assertThat(second.next(to, BOTH, true, LATER, WAIT)).isEqualTo(CertificateUse.of(to));
+        }
+    }
+
+    @Test
+    void theWaitStartsOverWithAnotherCaAndNeverEndsWhileANamespaceLacksOne() {
+        CertificateUse first = overlapping(OURS, 2, START);
+        Target unpublished = new Target(true, false, 0);
+
+        assertThat(first.next(THEIRS, new Target(true, false, 3), true, LATER, WAIT))
+                .isEqualTo(overlapping(OURS, 3, LATER));
+        assertThat(overlapping(OURS, 0, START).next(THEIRS, unpublished, true, LATER, WAIT))
+                .isEqualTo(overlapping(OURS, 0, START));
+    }
+
+    @Test
+    void faultyCertificatesChangeNothingAndTheSameCasNeedNoOverlap() {
+        CertificateUse ours = CertificateUse.of(OURS);
+
+        assertThat(ours.next(THEIRS, Target.UNKNOWN, true, START, WAIT)).isEqualTo(ours);
+        assertThat(ours.next(THEIRS, new Target(true, true, 1), false, START, WAIT))
+                .isEqualTo(CertificateUse.of(THEIRS));
+    }
+
+    @Test
+    void aMoveCanBeTakenBackAtAnyTime() {
+        assertThat(overlapping(OURS, 2, START).next(OURS, BOTH, true, START, WAIT))
+                .isEqualTo(CertificateUse.of(OURS));
+        assertThat(overlapping(THEIRS, 2, START).next(OURS, BOTH, true, LATER, WAIT))
+                .isEqualTo(overlapping(OURS, 2, START));
+    }
+}
