@@ -89,7 +89,7 @@ class MistakesIT {
         Node node = start(port, environment);
         await("the node is formed")
                 .atMost(Nodes.LIMIT)
-                .until(() -> gm("nodes", "form", "--admin", "127.0.0.1:" + (port + 40))
+                .until(() -> gm("nodes", "form", "node-1", "--at", "127.0.0.1:" + (port + 40))
                                 .status()
                         == 0);
         awaitReady();
