@@ -28,6 +28,7 @@ import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -208,7 +209,9 @@ public final class GmCommand implements Callable<Integer> {
             invocation.err().println("error: " + failure.line());
             return failure.exitCode();
         }
-        invocation.err().println("error: " + e);
+        // with a reason, the message says everything, such as "a -> b: No space left on device"
+        boolean plain = e instanceof FileSystemException file && file.getReason() != null;
+        invocation.err().println("error: " + (plain ? e.getMessage() : e));
         if (invocation.environment().containsKey("GM_DEBUG")) {
             e.printStackTrace(invocation.err());
         }

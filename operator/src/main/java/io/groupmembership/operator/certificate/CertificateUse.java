@@ -24,8 +24,12 @@ public record CertificateUse(Optional<UserSecrets> source, Optional<Overlap> ove
         }
     }
 
-    /** @param authorities how many CAs all namespaces have had since then. None is dropped during a move */
-    public record Overlap(int authorities, Instant since) {}
+    /**
+     * @param authorities how many CAs all namespaces have had since then. None is dropped during a move
+     * @param trusted whether all nodes and members trust them. Then the way back waits for no node, since one may be
+     *     broken
+     */
+    public record Overlap(int authorities, Instant since, boolean trusted) {}
 
     /**
      * What is known about the certificates in the spec.
@@ -58,10 +62,12 @@ public record CertificateUse(Optional<UserSecrets> source, Optional<Overlap> ove
             return wanted;
         }
         if (overlap.filter(known -> known.authorities == target.published).isEmpty()) {
-            return new CertificateUse(source, Optional.of(new Overlap(target.published, now)));
+            return new CertificateUse(source, Optional.of(new Overlap(target.published, now, false)));
         }
-        boolean trusted =
-                target.published > 0 && !now.isBefore(overlap.get().since.plus(trustWait));
-        return trusted && rolledOut ? new CertificateUse(wanted.source, overlap) : this;
+        Overlap both = overlap.get();
+        boolean waited = target.published > 0 && !now.isBefore(both.since.plus(trustWait));
+        return both.trusted || (waited && rolledOut)
+                ? new CertificateUse(wanted.source, Optional.of(new Overlap(both.authorities, both.since, true)))
+                : this;
     }
 }

@@ -394,7 +394,7 @@ final class ClusterPlan {
                 && !next.state().orElseThrow().peers().isEmpty()) {
             return Optional.of(new Refuse(
                     "StaleVolume",
-                    "your claim data-" + next.nodeId() + " has the data of an earlier node: replace it by an empty one,"
+                    "your claim data-" + next.nodeId() + " already has a Raft log: replace it by an empty one,"
                             + " and delete the pod"));
         }
         List<RaftState.Peer> peers = new ArrayList<>(now);

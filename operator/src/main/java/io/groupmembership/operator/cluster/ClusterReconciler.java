@@ -1,5 +1,7 @@
 package io.groupmembership.operator.cluster;
 
+import io.groupmembership.crds.Conditions;
+import java.time.Instant;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -58,6 +60,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private static final Duration WHEN_DONE = Duration.ofSeconds(10);
 
     private static final Duration WHILE_WAITING = Duration.ofSeconds(1);
+    private static final Duration ELECTION = Duration.ofSeconds(5);
     private static final Duration AFTER_A_STEP = Duration.ofMillis(100);
 
     /** How often a failure that may pass is retried before it is reported. */
@@ -314,7 +317,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         switch (step) {
             case ClusterStep.Done _ -> {}
             case ClusterStep.Wait wait
-            when WARNINGS.contains(wait.reason()) ->
+            when WARNINGS.contains(wait.reason()) && !mayBeAnElection(cluster, wait) ->
                 events.write(cluster, EventWriter.Type.WARNING, "Wait", wait.reason(), wait.message());
             case ClusterStep.Wait _ -> {}
             case ClusterStep.Refuse refusal ->
@@ -324,6 +327,16 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 events.write(cluster, EventWriter.Type.NORMAL, "Step", StepText.reason(step), StepText.of(step));
             }
         }
+    }
+
+    /** During an election, the nodes follow nobody for a moment. That is no reason to warn. */
+    private boolean mayBeAnElection(GroupMembershipCluster cluster, ClusterStep.Wait wait) {
+        return wait.reason().equals(ClusterPlan.QUORUM_LOST)
+                && Conditions.find(cluster.getStatus().conditions(), GroupMembershipClusterStatus.QUORUM_LOST)
+                        .filter(lost -> lost.getStatus().equals(Status.TRUE.value()))
+                        .map(lost -> Instant.parse(lost.getLastTransitionTime()).plus(ELECTION))
+                        .filter(clock.instant()::isAfter)
+                        .isEmpty();
     }
 
     private UpdateControl<GroupMembershipCluster> update(

@@ -21,7 +21,11 @@ class CertificateUseTest {
     private static final Target BOTH = new Target(true, false, 2);
 
     private static CertificateUse overlapping(Security source, int authorities, Instant since) {
-        return new CertificateUse(UserSecrets.of(source), Optional.of(new Overlap(authorities, since)));
+        return new CertificateUse(UserSecrets.of(source), Optional.of(new Overlap(authorities, since, false)));
+    }
+
+    private static CertificateUse trusting(Security source) {
+        return new CertificateUse(UserSecrets.of(source), Optional.of(new Overlap(2, START, true)));
     }
 
     @Test
@@ -34,7 +38,7 @@ class CertificateUseTest {
             assertThat(first.next(to, BOTH, false, LATER, WAIT)).isEqualTo(first);
 
             CertificateUse second = first.next(to, BOTH, true, LATER, WAIT);
-            assertThat(second).isEqualTo(overlapping(to, 2, START));
+            assertThat(second).isEqualTo(trusting(to));
             assertThat(second.next(to, BOTH, false, LATER, WAIT)).isEqualTo(second);
 
             assertThat(second.next(to, BOTH, true, LATER, WAIT)).isEqualTo(CertificateUse.of(to));
@@ -62,10 +66,10 @@ class CertificateUseTest {
     }
 
     @Test
-    void aMoveCanBeTakenBackAtAnyTime() {
+    void aMoveCanBeTakenBackEvenIfANodeDoesNotStartWithTheNewCertificate() {
         assertThat(overlapping(OURS, 2, START).next(OURS, BOTH, true, START, WAIT))
                 .isEqualTo(CertificateUse.of(OURS));
-        assertThat(overlapping(THEIRS, 2, START).next(OURS, BOTH, true, LATER, WAIT))
-                .isEqualTo(overlapping(OURS, 2, START));
+        assertThat(trusting(THEIRS).next(OURS, BOTH, false, LATER, WAIT))
+                .isEqualTo(trusting(OURS));
     }
 }

@@ -1,5 +1,7 @@
 package io.groupmembership.node.raft.storage;
 
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -83,6 +85,21 @@ record LogSegment(
             }
         }
         return last >= to;
+    }
+
+    /** An open segment, and what identifies its file apart from the name. */
+    record Open(Path file, @Nullable Object key) {}
+
+    /** The open segment, if it has an entry up to that index. */
+    static Optional<Open> open(Path directory, long to) throws IOException {
+        for (Named name : names(directory)) {
+            if (name.end() < 0 && name.start() <= to) {
+                return Optional.of(new Open(
+                        name.file(),
+                        Files.readAttributes(name.file(), BasicFileAttributes.class).fileKey()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static List<Named> names(Path directory) throws IOException {

@@ -42,6 +42,7 @@ public final class RaftVolume {
     private final Path current;
     private final ReachedFile reachedFile;
     private Reached last;
+    private Optional<LogSegment.Open> open = Optional.empty();
 
     /** @param storage the directory in which Ratis keeps its groups */
     public RaftVolume(NodeIdentity identity, Path storage) {
@@ -133,12 +134,21 @@ public final class RaftVolume {
                     .max()
                     .orElse(-1);
             return LogSegment.hasFiles(current, snapshot, last.index())
-                    ? Optional.empty()
+                    ? replaced()
                     : Optional.of("a part of the log or the snapshot in " + group + " is gone");
         } catch (IOException | DirectoryIteratorException e) {
             // that shows no loss, and Ratis notices a disk that fails
             return Optional.empty();
         }
+    }
+
+    /** Ratis may create an open segment again after it has truncated all of it, but not if an entry was committed. */
+    private Optional<String> replaced() throws IOException {
+        Optional<LogSegment.Open> now = LogSegment.open(current, last.index());
+        if (!now.map(LogSegment.Open::file).equals(open.map(LogSegment.Open::file))) {
+            open = now;
+        }
+        return now.equals(open) ? Optional.empty() : now.map(other -> other.file() + " was replaced by another file");
     }
 
     /**

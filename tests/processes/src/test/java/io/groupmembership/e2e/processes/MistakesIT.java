@@ -161,6 +161,18 @@ class MistakesIT {
     }
 
     @Test
+    void theOnlyNodeStopsAcknowledgingIfItsLogIsReplacedByACopy() throws Exception {
+        startFormed(Map.of());
+
+        String replace = "for log in \"$0\"/raft/*/current/log_inprogress*; do cp $log copy; mv copy $log; done";
+        assertThat(Tool.status("sh", "-c", "sleep 3; cd \"$0\"; " + replace, data().toString()))
+                .isZero();
+
+        await("a write is refused").atMost(Nodes.LIMIT).until(() -> put("k", "v") == 503);
+        assertThat(gm("check").out()).contains("was replaced by another file");
+    }
+
+    @Test
     void oneOfThreeNodesExitsIfItsLogIsDeleted() throws Exception {
         ProcessCluster cluster =
                 ProcessCluster.create(directory.resolve("cluster")).startAll();
@@ -177,7 +189,7 @@ class MistakesIT {
     void whatLeavesANodeOpenIsNamed() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Node node = startFormed(Map.of("GM_POLICY_FILE", "deny-all.yaml", "GM_ACCES", "policy"));
-        String[] mistakes = {"gm.policy-file has no effect", "GM_ACCES is unknown", "did you mean GM_ACCESS?"};
+        String[] mistakes = {"gm.policy-file has no effect", "GM_ACCES is unknown", "known one is GM_ACCESS"};
 
         assertThat(node.said()).contains(mistakes);
         assertThat(gm("check").out()).contains(mistakes).doesNotContain("chmod");
