@@ -5,7 +5,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.protocol.cluster.ClusterFile;
-import io.groupmembership.protocol.cluster.PrivateDirectory;
+import io.groupmembership.protocol.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -62,7 +62,8 @@ public final class Variables {
                 String shown =
                         name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("[^!-~]", "?");
                 String nearest = Collections.min(own, Comparator.comparingInt(known -> edits(shown, known)));
-                warnings.add("the variable " + shown + " is unknown, and has no effect; the nearest known one is " + nearest);
+                warnings.add("the variable " + shown + " is unknown, and has no effect; the nearest known one is "
+                        + nearest);
             }
         }
         return warnings;

@@ -10,11 +10,14 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 /**
- * What travels is values: the agent carries this module into every process, so it needs the JDK and nothing else. Three
- * packages touch the world, and say so by their names: clock, which reads one, client, for applications, and tls, which
- * reads certificates.
+ * What travels is values: the agent carries this module into every process, so it needs the JDK and nothing else. Four
+ * packages touch the world, and say so by their names: clock, which reads one, client, for applications, files, which
+ * creates data directories, and tls, which reads certificates.
  */
 class ArchitectureTest {
+    private static final String[] WITH_IO = {
+        "..protocol.clock", "..protocol.client", "..protocol.files", "..protocol.tls"
+    };
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.groupmembership.protocol");
@@ -44,7 +47,7 @@ class ArchitectureTest {
     void theProtocolOpensNoSocketNoFileAndNoThread() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("..protocol.clock", "..protocol.client", "..protocol.tls")
+                .resideOutsideOfPackages(WITH_IO)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.util.concurrent..", "java.time..")
@@ -77,7 +80,7 @@ class ArchitectureTest {
     void theProtocolUsesNoClockAndNoRandomness() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("..protocol.clock", "..protocol.client", "..protocol.tls")
+                .resideOutsideOfPackages(WITH_IO)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()
@@ -91,7 +94,7 @@ class ArchitectureTest {
                 .haveNameMatching("java\\.(util|security)\\.(.*Random.*)")
                 .orShould()
                 .dependOnClassesThat()
-                .resideInAnyPackage("..protocol.clock", "..protocol.client", "..protocol.tls")
+                .resideInAnyPackage(WITH_IO)
                 .check(CLASSES);
     }
 }

@@ -17,7 +17,8 @@ class VariablesTest {
     @Test
     void anUnknownVariableIsNamedWithTheNearestKnownOne() {
         assertThat(Variables.unknown(Set.of("GM_ACCES", "GM_ACCESS", "GM_SERVER", "PATH"), Variables.OF_NODES))
-                .containsExactly("the variable GM_ACCES is unknown, and has no effect; the nearest known one is GM_ACCESS");
+                .containsExactly(
+                        "the variable GM_ACCES is unknown, and has no effect; the nearest known one is GM_ACCESS");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.protocol.Variables;
-import io.groupmembership.protocol.cluster.PrivateDirectory;
+import io.groupmembership.protocol.files.PrivateDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.groupmembership.operator.cluster;
 
-import io.groupmembership.crds.Conditions;
-import java.time.Instant;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipCluster;
@@ -32,6 +31,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

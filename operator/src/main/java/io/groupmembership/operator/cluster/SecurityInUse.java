@@ -38,7 +38,8 @@ record SecurityInUse(CertificateUse certificates, boolean open) {
         PodSpec pod = statefulSet.get().getSpec().getTemplate().getSpec();
         Optional<CertificateUse.Overlap> overlap = Optional.ofNullable(annotations.get(OVERLAP))
                 .map(text -> text.split(" ", -1))
-                .map(words -> new CertificateUse.Overlap(Integer.parseInt(words[0]), Instant.parse(words[1]), Boolean.parseBoolean(words[2])));
+                .map(words -> new CertificateUse.Overlap(
+                        Integer.parseInt(words[0]), Instant.parse(words[1]), Boolean.parseBoolean(words[2])));
         Optional<UserSecrets> source = annotations.containsKey(SECRETS)
                 ? Optional.of(annotations.get(SECRETS).split(" ", -1))
                         .filter(words -> words.length == 2)
@@ -67,7 +68,10 @@ record SecurityInUse(CertificateUse certificates, boolean open) {
                         .source()
                         .map(theirs -> theirs.nodes() + " " + theirs.operator())
                         .orElse(OWN));
-        certificates.overlap().ifPresent(both -> annotations.put(OVERLAP, both.authorities() + " " + both.since() + " " + both.trusted()));
+        certificates
+                .overlap()
+                .ifPresent(both ->
+                        annotations.put(OVERLAP, both.authorities() + " " + both.since() + " " + both.trusted()));
         return annotations;
     }
 }

@@ -69,7 +69,6 @@ class CertificateUseTest {
     void aMoveCanBeTakenBackEvenIfANodeDoesNotStartWithTheNewCertificate() {
         assertThat(overlapping(OURS, 2, START).next(OURS, BOTH, true, START, WAIT))
                 .isEqualTo(CertificateUse.of(OURS));
-        assertThat(trusting(THEIRS).next(OURS, BOTH, false, LATER, WAIT))
-                .isEqualTo(trusting(OURS));
+        assertThat(trusting(THEIRS).next(OURS, BOTH, false, LATER, WAIT)).isEqualTo(trusting(OURS));
     }
 }

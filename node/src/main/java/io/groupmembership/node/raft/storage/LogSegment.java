@@ -1,7 +1,5 @@
 package io.groupmembership.node.raft.storage;
 
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -11,6 +9,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fully read file of Ratis's log: a header of eight bytes, then for each entry its length as a varint, the entry, and
@@ -96,7 +96,8 @@ record LogSegment(
             if (name.end() < 0 && name.start() <= to) {
                 return Optional.of(new Open(
                         name.file(),
-                        Files.readAttributes(name.file(), BasicFileAttributes.class).fileKey()));
+                        Files.readAttributes(name.file(), BasicFileAttributes.class)
+                                .fileKey()));
             }
         }
         return Optional.empty();

@@ -1,4 +1,4 @@
-package io.groupmembership.protocol.cluster;
+package io.groupmembership.protocol.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
