@@ -109,10 +109,11 @@ class PageIT {
         page.open(node.base());
         assertThat(node.post(group.member("tired"), Map.of("drained", true)).status())
                 .isEqualTo(200);
-        shows(page, "#changes .row", "tired changed");
+        shows(page, "#changes", "tired changed");
 
-        // when
-        page.evaluate("document.querySelector('#changes .row').click()");
+        // when; the members of other tests may be removed meanwhile, so it need not be the first row
+        page.evaluate("[...document.querySelectorAll('#changes .row')]"
+                + ".find((row) => row.textContent.includes('tired changed')).click()");
 
         // then
         shows(page, "#evidence dl", "drained");
