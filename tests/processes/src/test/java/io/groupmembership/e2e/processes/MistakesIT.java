@@ -15,11 +15,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,9 +166,15 @@ class MistakesIT {
     @Test
     void theOnlyNodeStopsAcknowledgingIfItsLogIsReplacedByACopy() throws Exception {
         startFormed(Map.of());
+        // the node rewrites this file after each look at its log, and needs two whole looks to know the open segment
+        Set<ByteBuffer> records = new HashSet<>();
+        await("the node has looked at its log").atMost(Nodes.LIMIT).until(() -> {
+            records.add(ByteBuffer.wrap(Files.readAllBytes(data().resolve("raft.reached"))));
+            return records.size() > 3;
+        });
 
         String replace = "for log in \"$0\"/raft/*/current/log_inprogress*; do cp $log copy; mv copy $log; done";
-        assertThat(Tool.status("sh", "-c", "sleep 3; cd \"$0\"; " + replace, data().toString()))
+        assertThat(Tool.status("sh", "-c", "cd \"$0\"; " + replace, data().toString()))
                 .isZero();
 
         await("a write is refused").atMost(Nodes.LIMIT).until(() -> put("k", "v") == 503);
