@@ -1,5 +1,6 @@
 package io.groupmembership.cli.backup;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.protocol.HostPort;
@@ -14,14 +15,13 @@ import java.util.UUID;
 
 /** Reads the values of {@code gm restore --node}: the founding nodes of a new cluster, each a new peer. */
 final class NodeAddresses {
-    private static final int MAX_NODES = 7;
 
     private NodeAddresses() {}
 
     /** @throws CliFailure if these nodes could not form a cluster */
     static List<ClusterFile.Node> parse(List<String> texts) {
-        if (texts.size() > MAX_NODES) {
-            throw usage(": a cluster has at most " + MAX_NODES + " nodes, not " + texts.size());
+        if (texts.size() > Limits.NODES) {
+            throw usage(": a cluster has at most " + Limits.NODES + " nodes, not " + texts.size());
         }
         List<ClusterFile.Node> nodes = texts.stream().map(NodeAddresses::node).toList();
         Set<String> seen = new HashSet<>();

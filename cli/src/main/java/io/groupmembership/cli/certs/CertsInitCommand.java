@@ -1,5 +1,6 @@
 package io.groupmembership.cli.certs;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Option;
         })
 final class CertsInitCommand implements Callable<Integer> {
     static final String ADMINISTRATOR = "admin";
-    private static final int MAX_NODES = 7;
     private static final List<String> HERE = List.of("localhost", "127.0.0.1", "::1");
 
     private final Invocation invocation;
@@ -71,8 +71,8 @@ final class CertsInitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (nodes < 0 || nodes > MAX_NODES) {
-            throw new CliFailure(ExitCode.USAGE, "--nodes " + nodes + ": must be 0 to " + MAX_NODES);
+        if (nodes < 0 || nodes > Limits.NODES) {
+            throw new CliFailure(ExitCode.USAGE, "--nodes " + nodes + ": must be 0 to " + Limits.NODES);
         }
         Map<String, CertificateRequest> requests = new LinkedHashMap<>();
         for (int i = 1; i <= nodes; i++) {

@@ -5,7 +5,7 @@ import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.namespaces.Amounts;
 import io.groupmembership.cli.namespaces.NamespacesCommand;
 import io.groupmembership.protocol.NamespaceLimit;
-import io.groupmembership.protocol.api.Namespaces.Namespace;
+import io.groupmembership.protocol.api.Namespaces.Usage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ final class NamespaceCheck {
     private NamespaceCheck() {}
 
     static List<Finding> run(ApiClient client) {
-        List<Namespace> namespaces;
+        List<Usage> namespaces;
         try {
             namespaces = NamespacesCommand.all(client);
         } catch (CliFailure e) {
@@ -30,7 +30,7 @@ final class NamespaceCheck {
                 .toList();
     }
 
-    private static Stream<Finding> warning(Namespace namespace, NamespaceLimit limit) {
+    private static Stream<Finding> warning(Usage namespace, NamespaceLimit limit) {
         long used = namespace.used().getOrDefault(limit.word(), 0L);
         Long max = namespace.limits().get(limit.word());
         return max == null || 100 * used / Math.max(1, max) < LimitsCheck.WARNING_PERCENT

@@ -160,7 +160,7 @@ public final class RestoredDirectory {
                 .toList();
         boolean used = moved.stream()
                 .flatMap(
-                        name -> Stream.of(VolumeIdentity.LOCK_FILE_NAME, "raft").map(path.resolve(name)::resolve))
+                        name -> Stream.of(VolumeIdentity.LOCK_FILE_NAME, VolumeIdentity.STORAGE_NAME).map(path.resolve(name)::resolve))
                 .anyMatch(Files::exists);
         return used ? List.of() : moved;
     }

@@ -13,7 +13,7 @@ import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces;
-import io.groupmembership.protocol.api.Namespaces.Namespace;
+import io.groupmembership.protocol.api.Namespaces.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,7 +47,7 @@ public final class NamespacesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Namespace> namespaces = all(servers.client(invocation));
+        List<Usage> namespaces = all(servers.client(invocation));
         if (output.isJson()) {
             invocation.out().println(Json.pretty(new Namespaces(namespaces, null)));
         } else {
@@ -59,8 +59,8 @@ public final class NamespacesCommand implements Callable<Integer> {
     }
 
     /** Reads all pages. */
-    public static List<Namespace> all(ApiClient client) {
-        List<Namespace> all = new ArrayList<>();
+    public static List<Usage> all(ApiClient client) {
+        List<Usage> all = new ArrayList<>();
         for (String after = ""; after != null; ) {
             Answer answer = client.send(Request.get(ApiPath.NAMESPACES).query("after", after));
             Namespaces page = Json.read(accepted(answer).body(), Namespaces.class);
@@ -78,7 +78,7 @@ public final class NamespacesCommand implements Callable<Integer> {
         return Refusal.orAnswer(answer);
     }
 
-    private static String cell(Namespace namespace, NamespaceLimit limit) {
+    private static String cell(Usage namespace, NamespaceLimit limit) {
         Long max = namespace.limits().get(limit.word());
         return Amounts.text(limit, namespace.used().getOrDefault(limit.word(), 0L))
                 + (max == null ? "" : "/" + Amounts.text(limit, max));

@@ -76,7 +76,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
         long begunNanos = System.nanoTime();
         Answer answer = NamespacesCommand.accepted(client.send(Request.write("DELETE", path, null)));
         for (boolean told = false; answer.status() == HttpURLConnection.HTTP_ACCEPTED; ) {
-            long members = Json.read(answer.body(), Namespaces.Namespace.class)
+            long members = Json.read(answer.body(), Namespaces.Usage.class)
                     .used()
                     .getOrDefault(NamespaceLimit.MEMBERS.word(), 0L);
             if (Duration.ofNanos(System.nanoTime() - begunNanos).compareTo(wait) >= 0) {

@@ -1,5 +1,6 @@
 package io.groupmembership.cli.nodes;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.local.LocalNode;
 import io.groupmembership.cli.nodes.ChangeStep.Configure;
@@ -35,7 +36,6 @@ import java.util.stream.Collectors;
  * majority. The nodes themselves check whether a change of the configuration is safe.
  */
 final class ChangePlan {
-    private static final int MAX_PEERS = 7;
 
     /** The kinds of changes. */
     enum Change {
@@ -89,9 +89,9 @@ final class ChangePlan {
         if (in.isPresent()) {
             return alreadyIn(in.get());
         }
-        if (seen.peers().size() >= MAX_PEERS) {
+        if (seen.peers().size() >= Limits.NODES) {
             return new Refuse(
-                    ExitCode.CONFLICT, "the cluster already has " + MAX_PEERS + " nodes, which is the maximum");
+                    ExitCode.CONFLICT, "the cluster already has " + Limits.NODES + " nodes, which is the maximum");
         }
         Optional<ChangeStep> start = seen.here().flatMap(this::startHere);
         return start.orElseGet(this::admit);

@@ -2,6 +2,9 @@ package io.groupmembership.protocol;
 
 /** The limits that every node enforces. A request that exceeds one is refused and changes nothing. */
 public final class Limits {
+    /** Nodes of one cluster. */
+    public static final int NODES = 7;
+
     /** Characters of a namespace or of a group name (DNS label, RFC 1123). */
     public static final int NAME_CHARACTERS = 63;
 

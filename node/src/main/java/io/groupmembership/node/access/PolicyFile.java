@@ -1,5 +1,6 @@
 package io.groupmembership.node.access;
 
+import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Pods.Pod;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
@@ -114,9 +115,7 @@ public final class PolicyFile implements Authority {
                 return;
             }
             Path written = lastGood.resolveSibling(lastGood.getFileName() + ".new");
-            Files.deleteIfExists(written);
-            Files.createFile(
-                    written, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            PrivateFile.replace(written);
             Files.writeString(written, good);
             Files.move(written, lastGood, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {

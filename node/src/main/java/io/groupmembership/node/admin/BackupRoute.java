@@ -1,5 +1,6 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.node.http.ProblemResponses;
@@ -154,8 +155,7 @@ final class BackupRoute {
     }
 
     private BackupHeader write() throws IOException {
-        deleteLeftover();
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PrivateFile.replace(file);
         try (OutputStream out = Files.newOutputStream(file)) {
             Written written = replica.read(state -> write(state, out));
             if (written.failure != null) {

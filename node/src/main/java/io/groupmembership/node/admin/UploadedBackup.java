@@ -1,5 +1,6 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.protocol.files.PrivateFile;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.identity.DurableFile;
@@ -88,8 +89,7 @@ final class UploadedBackup {
     }
 
     private static void copy(InputStream body, Path draft) throws IOException {
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PrivateFile.replace(draft);
         try (OutputStream out = Files.newOutputStream(draft)) {
             long bytes = 0;
             for (byte[] chunk = next(body); chunk.length > 0; chunk = next(body)) {

@@ -50,7 +50,7 @@ public final class DataLock {
     /** Whether a node runs there. Changes nothing. Nodes of fcad2efe and older hold only the lock of Ratis. */
     public static boolean isHeld(Path dataDirectory) throws IOException {
         List<Path> locks = new ArrayList<>(List.of(dataDirectory.resolve(FILE_NAME)));
-        Path storage = dataDirectory.resolve("raft");
+        Path storage = dataDirectory.resolve(VolumeIdentity.STORAGE_NAME);
         if (Files.isDirectory(storage)) {
             try (Stream<Path> groups = Files.list(storage)) {
                 groups.map(group -> group.resolve("in_use.lock")).forEach(locks::add);

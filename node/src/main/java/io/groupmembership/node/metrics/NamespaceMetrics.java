@@ -4,7 +4,7 @@ import io.groupmembership.membership.state.NamespaceMeter;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces;
-import io.groupmembership.protocol.api.Namespaces.Namespace;
+import io.groupmembership.protocol.api.Namespaces.Usage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -46,16 +46,16 @@ class NamespaceMetrics implements MeterBinder {
                 .description("A limit of a namespace; what exceeds it is refused")
                 .register(registry);
         Runnable refresh = () -> {
-            List<Namespace> fullest = fullest();
-            used.register(rows(fullest, Namespace::used), true);
-            max.register(rows(fullest, Namespace::limits), true);
+            List<Usage> fullest = fullest();
+            used.register(rows(fullest, Usage::used), true);
+            max.register(rows(fullest, Usage::limits), true);
         };
         var _ = thread.scheduleWithFixedDelay(refresh, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Reads page by page, so that entries are applied in between. */
-    private List<Namespace> fullest() {
-        List<Namespace> fullest = List.of();
+    private List<Usage> fullest() {
+        List<Usage> fullest = List.of();
         for (String next = ""; next != null; ) {
             String after = next;
             Namespaces page = replica.read(state -> new NamespaceMeter(state).page(after));
@@ -70,7 +70,7 @@ class NamespaceMetrics implements MeterBinder {
         return fullest;
     }
 
-    private static double share(Namespace namespace) {
+    private static double share(Usage namespace) {
         return Arrays.stream(NamespaceLimit.values())
                 .mapToDouble(limit -> (double) namespace.used().getOrDefault(limit.word(), 0L)
                         / Math.max(1, namespace.limits().getOrDefault(limit.word(), limit.ofCluster())))
@@ -79,9 +79,9 @@ class NamespaceMetrics implements MeterBinder {
     }
 
     private static List<MultiGauge.Row<?>> rows(
-            List<Namespace> namespaces, Function<Namespace, Map<String, Long>> figures) {
+            List<Usage> namespaces, Function<Usage, Map<String, Long>> figures) {
         List<MultiGauge.Row<?>> rows = new ArrayList<>();
-        for (Namespace namespace : namespaces) {
+        for (Usage namespace : namespaces) {
             // not "namespace", which Prometheus sets to that of the node's pod
             Tags tags = Tags.of("name", namespace.namespace());
             figures.apply(namespace)

@@ -1,5 +1,6 @@
 package io.groupmembership.node.api;
 
+import java.util.ArrayList;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,6 +57,25 @@ class DescriptionApiTest {
         }));
         assertThat(api.getMap("components.schemas").keySet().stream().map(Object::toString))
                 .contains("Problem", "JoinRequest", "JoinResponse", "View", "ViewChange", "Event", "Removal", "Policy");
+    }
+
+    /** Generators call an inline object after its schema and field, and drop what uses it if that name is taken. */
+    @Test
+    void noSchemaHasTheNameOfAnInlineObject() {
+        Map<String, Map<String, Map<String, Map<String, Object>>>> schemas = given().accept("application/json")
+                .get("/q/openapi?format=json")
+                .jsonPath()
+                .getMap("components.schemas");
+
+        List<String> inline = new ArrayList<>();
+        schemas.forEach((schema, parts) ->
+                parts.getOrDefault("properties", Map.of()).forEach((field, type) -> {
+                    if (type.containsKey("additionalProperties") || type.containsKey("properties")) {
+                        inline.add(schema + Character.toUpperCase(field.charAt(0)) + field.substring(1));
+                    }
+                }));
+
+        assertThat(inline).contains("MemberMetadata").doesNotContainAnyElementsOf(schemas.keySet());
     }
 
     @Test

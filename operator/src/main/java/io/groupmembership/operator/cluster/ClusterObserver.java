@@ -1,5 +1,6 @@
 package io.groupmembership.operator.cluster;
 
+import io.groupmembership.protocol.Limits;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -45,7 +46,6 @@ import java.util.stream.Stream;
  * nodes.
  */
 final class ClusterObserver {
-    private static final int MOST_NODES = 7;
 
     private final KubernetesClient kubernetes;
 
@@ -128,7 +128,7 @@ final class ClusterObserver {
                 .list()
                 .getItems()
                 .forEach(claim -> claims.put(claim.getMetadata().getName(), claim));
-        for (int ordinal = 0; ordinal < MOST_NODES; ordinal++) {
+        for (int ordinal = 0; ordinal < Limits.NODES; ordinal++) {
             claims.computeIfAbsent(
                     names.claim(ordinal), name -> inNamespace.withName(name).get());
         }

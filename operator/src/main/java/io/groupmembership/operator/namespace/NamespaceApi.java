@@ -32,8 +32,8 @@ record NamespaceApi(AnyNode node) {
         ask(new Request("PUT", LIMITS, Map.of(), JSON.writeValueAsBytes(limits)), NamespaceLimits.class);
     }
 
-    List<Namespaces.Namespace> namespaces() throws IOException, InterruptedException {
-        List<Namespaces.Namespace> all = new ArrayList<>();
+    List<Namespaces.Usage> namespaces() throws IOException, InterruptedException {
+        List<Namespaces.Usage> all = new ArrayList<>();
         String after = "";
         for (int pages = 0; after != null; pages++) {
             if (pages == MAX_PAGES) {

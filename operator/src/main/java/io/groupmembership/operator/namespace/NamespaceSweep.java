@@ -134,7 +134,7 @@ public final class NamespaceSweep implements AutoCloseable {
 
     private StrayData strayData(GroupMembershipCluster now) throws IOException, InterruptedException {
         StrayData stray = new StrayData(new TreeSet<>(), new TreeSet<>());
-        for (Namespaces.Namespace data : nodes.namespaces()) {
+        for (Namespaces.Usage data : nodes.namespaces()) {
             String name = data.namespace();
             // blank groups take no room, and the nodes drop them by themselves
             boolean takesRoom = data.used().values().stream().anyMatch(used -> used > 0);

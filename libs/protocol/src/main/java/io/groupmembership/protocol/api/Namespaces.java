@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param next the parameter {@code after} for the next page; null on the last one
  */
 public record Namespaces(
-        List<Namespace> namespaces, @Nullable String next) {
+        List<Usage> namespaces, @Nullable String next) {
     /**
      * Both maps have the names in {@link io.groupmembership.protocol.NamespaceLimit}.
      *
      * @param limits those that apply: its own, or else the defaults
      */
-    public record Namespace(String namespace, Map<String, Long> used, Map<String, Long> limits) {}
+    public record Usage(String namespace, Map<String, Long> used, Map<String, Long> limits) {}
 }

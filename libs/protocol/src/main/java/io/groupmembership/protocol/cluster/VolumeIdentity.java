@@ -28,6 +28,9 @@ public record VolumeIdentity(
     /** Locked by the node that runs in the directory. */
     public static final String LOCK_FILE_NAME = "node.lock";
 
+    /** The directory of Ratis, with the log and the snapshots. */
+    public static final String STORAGE_NAME = "raft";
+
     /** The identity of a node that starts empty. */
     public VolumeIdentity(int format, String clusterId, String nodeId, String peerId) {
         this(format, clusterId, nodeId, peerId, null);

@@ -30,14 +30,14 @@ public record NamespaceMeter(MembershipState state) {
                 names.size() > PAGE ? names.get(PAGE - 1) : null);
     }
 
-    public Namespaces.Namespace describe(String namespace) {
+    public Namespaces.Usage describe(String namespace) {
         Map<String, Long> used = new LinkedHashMap<>();
         Map<String, Long> limits = new LinkedHashMap<>();
         for (NamespaceLimit limit : NamespaceLimit.values()) {
             used.put(limit.word(), table().used(namespace, limit));
             table().limits().of(namespace, limit).ifPresent(max -> limits.put(limit.word(), max));
         }
-        return new Namespaces.Namespace(namespace, used, limits);
+        return new Namespaces.Usage(namespace, used, limits);
     }
 
     public NamespaceLimits limits() {

@@ -34,7 +34,7 @@ class NamespaceDeletionTest {
     private List<String> namespaces() {
         return new NamespaceMeter(cluster.state())
                 .page("").namespaces().stream()
-                        .map(Namespaces.Namespace::namespace)
+                        .map(Namespaces.Usage::namespace)
                         .toList();
     }
 

@@ -77,7 +77,7 @@ public class NamespacesResource {
     @APIResponse(
             responseCode = "202",
             description = "This is left: repeat the request, with a new Idempotency-Key if it had one",
-            content = @Content(schema = @Schema(implementation = Namespaces.Namespace.class)))
+            content = @Content(schema = @Schema(implementation = Namespaces.Usage.class)))
     @APIResponse(responseCode = "404", ref = "NotFound")
     @APIResponse(responseCode = "409", ref = "Conflict")
     public CompletionStage<Response> delete(@PathParam("namespace") String namespace, @Context RoutingContext http) {

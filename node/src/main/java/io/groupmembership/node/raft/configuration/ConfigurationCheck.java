@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.configuration;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.node.raft.PeerNames;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerAddresses;
@@ -20,7 +21,6 @@ final class ConfigurationCheck {
     static final String UNDER_WAY = "another change of the configuration is in progress; wait until it ends";
 
     private static final String SET_HOST = "set GM_HOST to the address at which the other nodes reach it";
-    private static final int MAX_PEERS = 7;
 
     private ConfigurationCheck() {}
 
@@ -51,8 +51,8 @@ final class ConfigurationCheck {
         if (expected.isPresent() && !isOnTheWay(nowIds, Set.copyOf(expected.get()), wantedIds)) {
             return Optional.of("the configuration is not the expected one but " + new TreeSet<>(nowIds));
         }
-        if (wanted.isEmpty() || wanted.size() > MAX_PEERS) {
-            return Optional.of("a configuration must have 1 to " + MAX_PEERS + " peers, not " + wanted.size());
+        if (wanted.isEmpty() || wanted.size() > Limits.NODES) {
+            return Optional.of("a configuration must have 1 to " + Limits.NODES + " peers, not " + wanted.size());
         }
         Optional<String> twice = twice(wanted);
         if (twice.isPresent()) {

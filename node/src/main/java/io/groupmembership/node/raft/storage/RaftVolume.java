@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftVolume {
     /** The directory in which Ratis keeps its groups, inside the data directory. */
-    public static final String STORAGE = "raft";
+    public static final String STORAGE = VolumeIdentity.STORAGE_NAME;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftVolume.class);
     private static final String STARTED = "raft.started";

@@ -63,7 +63,8 @@ public record GmRun(int status, String out, String err) {
 
         @Override
         public String lastWords() {
-            return "gm " + arguments + "\n" + FileTail.of(out) + "\n" + FileTail.of(err);
+            String status = process.isAlive() ? "still runs" : "ended with " + process.exitValue();
+            return "gm " + arguments + ": " + status + "\n" + FileTail.of(out) + "\n" + FileTail.of(err);
         }
     }
 
