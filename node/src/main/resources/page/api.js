@@ -35,6 +35,11 @@ export async function open(path, { headers = {}, signal }) {
   return response;
 }
 
+/** @param {{ namespace: string, group: string }} of */
+export function groupPath(of) {
+  return `v1/namespaces/${encodeURIComponent(of.namespace)}/groups/${encodeURIComponent(of.group)}`;
+}
+
 /**
  * Reads JSON, within a time limit.
  * @param {string} path

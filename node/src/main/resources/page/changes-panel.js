@@ -1,7 +1,6 @@
 /** The latest changes, newest first, one line per view. */
 
 import { html, render } from './lit-html/lit-html.js';
-import { changeText, isAlarming } from './change-text.js';
 import { number, time } from './words.js';
 import { WindowedList } from './windowed-list.js';
 
@@ -59,6 +58,6 @@ export class ChangesPanel {
   #row(change) {
     return html`<span class="time">${change.at === null ? '' : time(change.at, this.#now)}</span
       ><span class="name">${change.groupKey}</span
-      ><span class="what" data-alarming=${isAlarming(change)}><span class="view">view ${change.view}: </span>${changeText(change)}</span>`;
+      ><span class="what" data-alarming=${'crashed' in change.left || 'evicted' in change.left} title=${change.summary}><span class="view">view ${change.view}: </span>${change.summary}</span>`;
   }
 }

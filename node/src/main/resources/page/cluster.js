@@ -7,15 +7,16 @@ const MOST_CHANGES = 4096;
 const HOUR_MILLIS = 3600 * 1000;
 
 /**
- * @typedef {{ memberId: string, address: string, incarnation: number, monitor: string, fenced: boolean,
- *   drained?: boolean, ready?: boolean, metadata: Record<string, string> }} Member
+ * @typedef {{ memberId: string, address: string, incarnation: number, monitor: string, hasAgent: boolean,
+ *   drained?: boolean, ready?: boolean, standby?: boolean, metadata: Record<string, string> }} Member
  *
  * @typedef {{ key: string, namespace: string, group: string, view: number, leader: string | null, size: number,
- *   members: Map<number, Member> }} Group members by incarnation, in join order
+ *   members: Map<number, Member>, leadView: number }} Group members by incarnation, in join order; the lead has not
+ *   changed since leadView
  *
  * @typedef {{ key: string, groupKey: string, namespace: string, group: string, view: number, at: number | null,
- *   leader: string | null, joined: number, left: Record<string, number>, members: string[] }} Change at is in
- *   milliseconds since 1970; members has some of those that left; if none did, that joined; else that changed
+ *   leader: string | null, joined: number, left: Record<string, number>, summary: string }} Change at is in
+ *   milliseconds since 1970
  *
  * @typedef {{ hourAgo: number | null, crashed: number, leaderSince: number | null, leaderBefore: number | null }} Past
  *   hourAgo is null if it is unknown; the leader has led since leaderSince, or since some time before leaderBefore
@@ -116,6 +117,7 @@ export class Cluster {
       leader: view.leader ?? null,
       size: view.members.length,
       members: new Map(),
+      leadView: view.view,
     };
     this.#keep(group, view.members);
     groups.set(group.key, group);
@@ -141,7 +143,7 @@ export class Cluster {
     const key = groupKey(change);
     let group = this.groups.get(key);
     if (!group) {
-      group = { key, namespace: change.namespace, group: change.group, view: 0, leader: null, size: 0, members: new Map() };
+      group = { key, namespace: change.namespace, group: change.group, view: 0, leader: null, size: 0, members: new Map(), leadView: 0 };
       this.groups.set(key, group);
     }
     for (const gone of change.left) {
@@ -155,13 +157,14 @@ export class Cluster {
     const difference = change.joined.length - change.left.length;
     group.size += difference;
     group.view = change.view;
+    const touchesLeader = [...change.left, ...amended].some((member) => member.memberId === group.leader);
+    if (touchesLeader || group.leader !== (change.leader ?? null)) group.leadView = change.view;
     group.leader = change.leader ?? null;
     this.size += difference;
     this.version++;
     /** @type {Record<string, number>} */
     const left = {};
     for (const gone of change.left) left[gone.reason] = (left[gone.reason] ?? 0) + 1;
-    const named = [change.left, change.joined, amended].find((members) => members.length > 0) ?? [];
     this.#remember([
       {
         key: `${key} ${change.view}`,
@@ -173,7 +176,7 @@ export class Cluster {
         leader: group.leader,
         joined: change.joined.length,
         left,
-        members: named.slice(0, 3).map((/** @type {Member} */ member) => member.memberId),
+        summary: change.summary,
       },
     ]);
   }

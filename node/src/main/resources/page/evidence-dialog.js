@@ -1,9 +1,9 @@
 /** Shows who joined, left or changed with a view, and the evidence for removals, as in `gm explain`. */
 
 import { html, render } from './lit-html/lit-html.js';
-import { get, Refused } from './api.js';
-import { changeText } from './change-text.js';
+import { get, groupPath, Refused } from './api.js';
 import { events } from './events.js';
+import { memberState } from './member-state.js';
 import { count, number, time } from './words.js';
 import { WindowedList } from './windowed-list.js';
 
@@ -17,11 +17,6 @@ import { WindowedList } from './windowed-list.js';
  *   monitorHealth: Record<string, number> }} Removal
  */
 
-/** @param {{ namespace: string, group: string }} of */
-function path(of) {
-  return `v1/namespaces/${encodeURIComponent(of.namespace)}/groups/${encodeURIComponent(of.group)}`;
-}
-
 /** @param {number} millis */
 const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
 
@@ -31,7 +26,7 @@ const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
  * @returns {Promise<{ joined: Joined[], left: Gone[], amended?: Joined[] } | null>} null if the nodes no longer have it
  */
 async function wholeChange(change) {
-  for await (const event of events(`${path(change)}?watch=true&consistency=stale`, { after: String(change.view - 1) })) {
+  for await (const event of events(`${groupPath(change)}?watch=true&consistency=stale`, { after: String(change.view - 1) })) {
     return event.event === 'view' && event.data !== null ? JSON.parse(event.data) : null;
   }
   return null;
@@ -71,7 +66,7 @@ export class EvidenceDialog {
     this.record = part('.record');
     /** @type {WindowedList<Gone | Joined>} */
     this.list = new WindowedList(part('.list'), {
-      row: (member) => html`<span class="name">${member.memberId}</span><span class="reason">${'reason' in member ? member.reason : this.#amended.has(member) ? 'changed' : 'joined'}</span>`,
+      row: (member) => html`<span class="name">${member.memberId}</span><span class="reason">${'reason' in member ? member.reason : this.#amended.has(member) ? memberState(member, this.#change?.leader ?? null) : 'joined'}</span>`,
       key: (member) => member.incarnation,
       empty: () => '',
       choose: (member) => this.#explain(member),
@@ -86,7 +81,7 @@ export class EvidenceDialog {
   async open(change, now) {
     this.#change = change;
     this.title.textContent = `${change.groupKey}, view ${change.view}`;
-    this.summary.textContent = `${changeText(change)}${change.at === null ? '' : `, ${time(change.at, now)}`}`;
+    this.summary.textContent = `${change.summary}${change.at === null ? '' : `, ${time(change.at, now)}`}`;
     this.#show([], html`<p>Asking…</p>`);
     this.dialog.showModal();
     try {
@@ -122,14 +117,14 @@ export class EvidenceDialog {
     this.#member = member;
     this.list.show(this.list.items);
     if (!('reason' in member)) {
-      render(joined(member), this.record);
+      render(joined(member, change.leader), this.record);
       return;
     }
     /** @type {unknown} */
     let text;
     try {
       /** @type {Removal} */
-      const removal = await get(`${path(change)}/removals/${encodeURIComponent(member.memberId)}`);
+      const removal = await get(`${groupPath(change)}/removals/${encodeURIComponent(member.memberId)}`);
       text = removal.incarnation === member.incarnation ? evidence(removal) : html`<p>${member.memberId} joined again and was removed again in view ${removal.view}. Only that removal is on record.</p>`;
     } catch (problem) {
       const isForgotten = problem instanceof Refused && problem.status === 404;
@@ -144,14 +139,17 @@ function list(facts) {
   return html`<dl>${facts.filter(([, value]) => value !== '').map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 }
 
-/** @param {Joined} member */
-function joined(member) {
+/**
+ * @param {Joined} member
+ * @param {string | null} leader
+ */
+function joined(member, leader) {
   return html`<h3>${member.memberId}</h3>
     ${list([
-      ['State', member.drained ? 'drained' : member.ready === false ? 'not ready' : 'ready'],
+      ['State', memberState(member, leader)],
       ['Address', member.address],
       ['Monitor', member.monitor],
-      ['Agent', member.fenced ? 'yes' : 'none'],
+      ['Agent', member.hasAgent ? 'yes' : 'none'],
       ...Object.entries(member.metadata),
       ['Incarnation', String(member.incarnation)],
     ])}`;

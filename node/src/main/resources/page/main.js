@@ -6,6 +6,7 @@ import { Cluster, groupKey } from './cluster.js';
 import { EvidenceDialog } from './evidence-dialog.js';
 import { GroupsPanel } from './groups-panel.js';
 import { showFreshness, showVerdict } from './header.js';
+import { LeadersPanel } from './leaders-panel.js';
 import { Live } from './live.js';
 import { MembersPanel } from './members-panel.js';
 import { SilentPanel } from './silent-panel.js';
@@ -32,6 +33,7 @@ const groups = new GroupsPanel(part('groups'), (group) => {
   draw();
 });
 const silent = new SilentPanel(part('silent'));
+const leaders = new LeadersPanel(part('leaders'), /** @type {HTMLDialogElement} */ (part('terms')), draw);
 const members = new MembersPanel(part('members'), draw);
 
 /** @type {string | null} the selected group; null for all */
@@ -66,6 +68,7 @@ function drawNow() {
   showFreshness(live, chosen === null ? undefined : cluster.groups.get(chosen), now);
   changes.show(cluster.changes, chosen, clusterNow, unknown);
   groups.show(cluster, missingByGroup, live.shards, chosen, clusterNow, unknown);
+  leaders.show(groups.list.items.filter((group) => chosen === null || group.key === chosen), clusterNow, unknown);
   silent.show(missing, missingTotal, live.silent.problem, chosen, decides);
   members.offerNodes(answer.nodes.map((node) => node.nodeId));
   members.show(cluster, new Set(missing.map((member) => member.incarnation)), chosen, unknown);

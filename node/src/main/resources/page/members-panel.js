@@ -1,11 +1,12 @@
 /** Every member, searched by name, group, address and metadata. */
 
 import { html, render } from './lit-html/lit-html.js';
+import { memberState } from './member-state.js';
 import { number } from './words.js';
 import { WindowedList } from './windowed-list.js';
 
 /**
- * @typedef {import('./cluster.js').Member & { group: string, isSilent: boolean }} ShownMember
+ * @typedef {import('./cluster.js').Member & { group: string, state: string }} ShownMember
  * @typedef {{ words: string[], node: string, state: string, group: string | null }} Filter
  */
 
@@ -16,25 +17,13 @@ function metadataText(metadata) {
     .join('  ');
 }
 
-/** @param {ShownMember} member */
-function stateText(member) {
-  if (member.isSilent) return 'silent';
-  if (member.drained) return 'drained';
-  if (member.ready === false) return 'not ready';
-  return member.fenced ? '' : 'no agent';
-}
-
 /**
  * @param {ShownMember} member
  * @param {Filter} filter
  */
 function matches(member, { words, node, state }) {
   if (node !== '' && member.monitor !== node) return false;
-  if (state === 'silent' && !member.isSilent) return false;
-  if (state === 'drained' && !member.drained) return false;
-  if (state === 'not-ready' && member.ready !== false) return false;
-  if (state === 'agent' && !member.fenced) return false;
-  if (state === 'no-agent' && member.fenced) return false;
+  if (state !== '' && state !== member.state && state !== (member.hasAgent ? 'agent' : 'no agent')) return false;
   if (words.length === 0) return true;
   const text = `${member.memberId} ${member.group} ${member.address} ${metadataText(member.metadata)}`.toLowerCase();
   return words.every((word) => text.includes(word));
@@ -64,8 +53,8 @@ export class MembersPanel {
         html`<span class="name">${member.memberId}</span
           ><span class="group">${member.group}</span
           ><span class="monitor">${member.monitor}</span
-          ><span class="state" data-alarming=${member.isSilent}>${stateText(member)}</span
-          ><span class="address">${member.address}</span
+          ><span class="state" data-alarming=${member.state === 'silent'}>${member.state}</span
+          ><span class="address">${member.address}${member.hasAgent ? '' : ', no agent'}</span
           ><span class="metadata">${metadataText(member.metadata)}</span>`,
       key: (member) => member.incarnation,
       empty: () => this.#unknown ?? (this.text.value || this.node.value || this.state.value ? 'No member matches.' : 'No members.'),
@@ -96,7 +85,8 @@ export class MembersPanel {
       if (group !== null && of.key !== group) continue;
       for (const member of of.members.values()) {
         looked++;
-        const shown = { ...member, group: of.key, isSilent: silent.has(member.incarnation) };
+        const state = silent.has(member.incarnation) ? 'silent' : memberState(member, of.leader);
+        const shown = { ...member, group: of.key, state };
         if (matches(shown, filter)) members.push(shown);
       }
     }

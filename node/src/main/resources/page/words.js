@@ -40,6 +40,14 @@ export function time(at, now) {
 }
 
 /**
+ * The date and the time of day.
+ * @param {number} at milliseconds since 1970
+ */
+export function moment(at) {
+  return `${DAY.format(at)} ${CLOCK.format(at)}`;
+}
+
+/**
  * "a", "a and b", "a, b and c".
  * @param {string[]} words
  */

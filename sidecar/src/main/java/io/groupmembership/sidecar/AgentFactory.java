@@ -248,7 +248,8 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
     private JoinLoop joinLoop(AddressChoice place) {
         boolean skips =
                 options.whileLeader().filter(WhileLeader.Options::orSkip).isPresent();
-        JoinLoop.Manner manner = new JoinLoop.Manner(options.role(), !skips, replacesAfter());
+        JoinLoop.Manner manner =
+                new JoinLoop.Manner(options.role(), options.whileLeader().isPresent(), !skips, replacesAfter());
         return new JoinLoop(nodes, path(), place, manner, options.metadata(), stop, errors, new Random());
     }
 

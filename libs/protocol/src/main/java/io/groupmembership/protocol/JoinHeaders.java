@@ -1,6 +1,6 @@
 package io.groupmembership.protocol;
 
-/** The HTTP headers with which a joiner learns that loopback won't do. Headers, because older nodes ignore them. */
+/** The HTTP headers of a join. They are not fields, because older nodes refuse unknown fields. */
 public final class JoinHeaders {
     /**
      * In a request, with the value {@link #ALL_NODES}: refuse a loopback address if the cluster has nodes on several
@@ -12,6 +12,9 @@ public final class JoinHeaders {
 
     /** In the refusal of a loopback address: the nodes that must reach the member, as host:port, with commas. */
     public static final String NODES = "Gm-Nodes";
+
+    /** In a request, with the value {@code true}: the member's command runs only while it leads. */
+    public static final String WHILE_LEADER = "Gm-While-Leader";
 
     private JoinHeaders() {}
 }

@@ -28,7 +28,7 @@ public enum FormatLevel {
     SHARDS(7, 8),
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
-     * have limits, and can be deleted.
+     * have limits, and can be deleted. The state records who led, and what each change did.
      */
     SEAT_MOVES(8, 9);
 
@@ -51,6 +51,8 @@ public enum FormatLevel {
         return switch (command) {
             case Command.Amend amend when has(amend, Command.Amendment.Lasting.class) -> KEEPING;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? TOKENS : AMENDMENTS;
+            case Command.Join join
+            when join.joiners().stream().anyMatch(joiner -> joiner.spec().runsWhileLeader()) -> SEAT_MOVES;
             case Command.Join join
             when join.joiners().stream()
                     .anyMatch(

@@ -23,7 +23,7 @@ import java.util.UUID;
  *
  * <pre>
  * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby,
- * 8 for a pod without an agent;
+ * 8 for a pod without an agent, 16 if its command runs only while it leads;
  * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
  * </pre>
  *
@@ -40,6 +40,7 @@ public final class MemberSpec {
     private static final int LEADS_WHEN_READY = 2;
     private static final int STANDS_BY = 4;
     private static final int POD_WITHOUT_AGENT = 8;
+    private static final int WHILE_LEADER = 16;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] packed;
@@ -103,6 +104,15 @@ public final class MemberSpec {
         return (packed[1] & POD_WITHOUT_AGENT) != 0;
     }
 
+    /** The same member, with a command that runs only while it leads. No rule reads this. Needs format level 8. */
+    public MemberSpec runningWhileLeader() {
+        return withFlags(WHILE_LEADER);
+    }
+
+    public boolean runsWhileLeader() {
+        return (packed[1] & WHILE_LEADER) != 0;
+    }
+
     private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
         changed[1] |= (byte) flags;
@@ -141,7 +151,7 @@ public final class MemberSpec {
                 throw new CorruptDataException("unknown heartbeat mode");
             }
             int flags = in.getByte();
-            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY | POD_WITHOUT_AGENT)) {
+            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY | POD_WITHOUT_AGENT | WHILE_LEADER)) {
                 throw new CorruptDataException("unknown flags: " + flags);
             }
             if ((flags & HAS_INSTANCE) != 0) {

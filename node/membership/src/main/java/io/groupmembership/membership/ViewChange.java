@@ -1,6 +1,7 @@
 package io.groupmembership.membership;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,9 +20,22 @@ public record ViewChange(
         Optional<String> leader,
         List<Member> joined,
         List<Left> left,
-        List<Member> amended) {
+        List<Member> amended,
+        News news) {
     private static final long CHANGE_BYTES = 256;
     private static final long MEMBER_BYTES = 64;
+    private static final long NEWS_BYTES = 48;
+
+    /**
+     * What only a comparison with the previous view shows.
+     *
+     * @param leadMoved whether the leader or its token may be another one
+     * @param amendments what happened to the amended members, by incarnation
+     */
+    public record News(boolean leadMoved, Map<Long, Happening> amendments) {
+        /** Below format level 8, whose snapshots have no room for more. */
+        public static final News UNKNOWN = new News(true, Map.of());
+    }
 
     /** A membership that has ended. */
     public record Left(Member member, LeaveReason reason) {}
@@ -29,6 +43,7 @@ public record ViewChange(
     /** The approximate memory for this change, in bytes. */
     public long weightBytes() {
         long bytes = CHANGE_BYTES + (joined.size() + left.size() + amended.size()) * MEMBER_BYTES;
+        bytes += news.amendments().size() * NEWS_BYTES;
         for (Member member : joined) {
             bytes += member.spec().packedBytes();
         }

@@ -1,10 +1,10 @@
 package io.groupmembership.node.access;
 
-import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Pods.Pod;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.protocol.SavedText;
+import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.node.http.ProblemResponses;
@@ -12,6 +11,7 @@ import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.storage.StoppedVolume;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
+import io.groupmembership.protocol.files.PrivateFile;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -27,7 +27,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -1,6 +1,5 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.protocol.files.PrivateFile;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.identity.DurableFile;
@@ -11,6 +10,7 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.protocol.cluster.VolumeIdentity.Restored;
+import io.groupmembership.protocol.files.PrivateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -18,7 +18,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -78,8 +78,7 @@ class NamespaceMetrics implements MeterBinder {
                 .orElse(0);
     }
 
-    private static List<MultiGauge.Row<?>> rows(
-            List<Usage> namespaces, Function<Usage, Map<String, Long>> figures) {
+    private static List<MultiGauge.Row<?>> rows(List<Usage> namespaces, Function<Usage, Map<String, Long>> figures) {
         List<MultiGauge.Row<?>> rows = new ArrayList<>();
         for (Usage namespace : namespaces) {
             // not "namespace", which Prometheus sets to that of the node's pod

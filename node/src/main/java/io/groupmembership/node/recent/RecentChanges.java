@@ -1,5 +1,6 @@
 package io.groupmembership.node.recent;
 
+import io.groupmembership.membership.ChangeSummary;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -44,7 +45,8 @@ public class RecentChanges implements StateListener {
             Optional<String> leader,
             int joined,
             Map<LeaveReason, Integer> left,
-            List<String> members) {
+            List<String> members,
+            String summary) {
         static Change of(ViewChange change, OptionalLong atMillis) {
             Map<LeaveReason, Integer> left = new EnumMap<>(LeaveReason.class);
             change.left().forEach(gone -> left.merge(gone.reason(), 1, Integer::sum));
@@ -55,7 +57,8 @@ public class RecentChanges implements StateListener {
                     change.leader(),
                     change.joined().size(),
                     left,
-                    named(change));
+                    named(change),
+                    ChangeSummary.of(change));
         }
 
         private static List<String> named(ViewChange change) {

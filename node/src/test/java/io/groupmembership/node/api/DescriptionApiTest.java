@@ -1,6 +1,5 @@
 package io.groupmembership.node.api;
 
-import java.util.ArrayList;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +12,7 @@ import io.groupmembership.node.api.openapi.FieldLimits;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.path.json.JsonPath;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -68,8 +68,8 @@ class DescriptionApiTest {
                 .getMap("components.schemas");
 
         List<String> inline = new ArrayList<>();
-        schemas.forEach((schema, parts) ->
-                parts.getOrDefault("properties", Map.of()).forEach((field, type) -> {
+        schemas.forEach((schema, parts) -> parts.getOrDefault("properties", Map.of())
+                .forEach((field, type) -> {
                     if (type.containsKey("additionalProperties") || type.containsKey("properties")) {
                         inline.add(schema + Character.toUpperCase(field.charAt(0)) + field.substring(1));
                     }

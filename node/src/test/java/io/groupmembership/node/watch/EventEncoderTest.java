@@ -62,6 +62,7 @@ class EventEncoderTest {
                 Optional.of("a"),
                 List.of(member),
                 List.of(new ViewChange.Left(member, LeaveReason.CRASHED)),
-                List.of());
+                List.of(),
+                ViewChange.News.UNKNOWN);
     }
 }

@@ -209,6 +209,8 @@ final class SelfApi {
             json.writeStringField("namespace", path.namespace());
             json.writeStringField("group", path.group());
             json.writeStringField("memberId", path.memberId());
+            writeNumber(json, "token", admitted ? self.token() : null);
+            // the token's old name
             writeNumber(json, "incarnation", admitted ? self.token() : null);
             writeNumber(json, "view", admitted ? self.view() : null);
             json.writeBooleanField("leader", self.leads());

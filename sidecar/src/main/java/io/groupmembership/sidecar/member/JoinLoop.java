@@ -106,11 +106,12 @@ public final class JoinLoop {
     /**
      * How to join.
      *
+     * @param whileLeader whether its command runs only while it leads
      * @param waits whether to go on if another process has the memberId
      * @param replacesAfter how long that member has to end before this process replaces it. Empty if this process waits
      *     for its end
      */
-    public record Manner(Candidacy.Role role, boolean waits, Optional<Duration> replacesAfter) {}
+    public record Manner(Candidacy.Role role, boolean whileLeader, boolean waits, Optional<Duration> replacesAfter) {}
 
     private final NodeList nodes;
     private final GroupPath path;
@@ -378,6 +379,9 @@ public final class JoinLoop {
         try (call) {
             stop.closes(call);
             NodeRequest join = NodeRequest.write("POST", path.join(), key, body);
+            if (manner.whileLeader()) {
+                join = join.with(JoinHeaders.WHILE_LEADER, "true");
+            }
             call.send(
                     repeats ? join : join.with(JoinHeaders.REACHABLE_BY, JoinHeaders.ALL_NODES),
                     CONNECT_LIMIT,

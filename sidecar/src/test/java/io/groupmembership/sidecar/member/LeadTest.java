@@ -54,7 +54,7 @@ class LeadTest {
                 nodes,
                 path,
                 _ -> place,
-                new JoinLoop.Manner(Role.UNCHECKED, true, Optional.of(Duration.ZERO)),
+                new JoinLoop.Manner(Role.UNCHECKED, false, true, Optional.of(Duration.ZERO)),
                 Map.of(),
                 stop,
                 errors,

@@ -91,7 +91,7 @@ class MembershipTest {
                 nodes,
                 path,
                 choice,
-                new JoinLoop.Manner(Role.UNCHECKED, true, replacesAfter),
+                new JoinLoop.Manner(Role.UNCHECKED, false, true, replacesAfter),
                 Map.of("zone", "eu-1"),
                 stop,
                 errors,

@@ -19,6 +19,7 @@ public record Changes(String now, List<Change> changes) {
      * @param joined the number of members that joined
      * @param left the number of members that left, by reason
      * @param members up to three memberIds: of members that left, else of those that joined, else of those that changed
+     * @param summary what happened, for people; absent from older nodes
      */
     public record Change(
             String namespace,
@@ -28,5 +29,19 @@ public record Changes(String now, List<Change> changes) {
             @Nullable String leader,
             int joined,
             Map<String, Integer> left,
-            List<String> members) {}
+            List<String> members,
+            @Nullable String summary) {
+        /** Without a summary. */
+        public Change(
+                String namespace,
+                String group,
+                long view,
+                @Nullable String at,
+                @Nullable String leader,
+                int joined,
+                Map<String, Integer> left,
+                List<String> members) {
+            this(namespace, group, view, at, leader, joined, left, members, null);
+        }
+    }
 }

@@ -6,22 +6,45 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member in a view.
  *
- * @param fenced whether the member is always fenced before it is removed: true with an agent, false without one
+ * @param hasAgent whether it has an agent, and so is always fenced before it is removed
+ * @param fenced the old name of {@code hasAgent}. It does not say that the member is fenced now
  * @param drained whether it gets no more work, because an operator has drained it; absent in most members, like the
  *     next two
  * @param ready false if its application is not ready for work. Only a standby can lead then
  * @param leadOrder the member with the smallest value leads; the incarnation if absent; 0: it can't lead
+ * @param standby true if its command runs only while it leads; otherwise absent
  */
 public record Member(
         String memberId,
         String address,
         long incarnation,
         String monitor,
+        boolean hasAgent,
         boolean fenced,
         @Nullable Boolean drained,
         @Nullable Boolean ready,
         @Nullable Long leadOrder,
+        @Nullable Boolean standby,
         Map<String, String> metadata) {
+    public Member {
+        // older nodes send only the old name
+        hasAgent = fenced;
+    }
+
+    /** A member that is no standby. */
+    public Member(
+            String memberId,
+            String address,
+            long incarnation,
+            String monitor,
+            boolean fenced,
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Long leadOrder,
+            Map<String, String> metadata) {
+        this(memberId, address, incarnation, monitor, fenced, fenced, drained, ready, leadOrder, null, metadata);
+    }
+
     /** A member without restrictions on leading. */
     public Member(
             String memberId,
@@ -35,6 +58,14 @@ public record Member(
 
     public boolean isDrained() {
         return Boolean.TRUE.equals(drained);
+    }
+
+    /** @param leader of the view */
+    public MemberState state(@Nullable String leader) {
+        boolean isReady = !Boolean.FALSE.equals(ready);
+        // older nodes name no standbys, but only those are in line for the lead while they are not ready
+        boolean standsBy = Boolean.TRUE.equals(standby) || (!isReady && leadOrder != null && leadOrder > 0);
+        return MemberState.of(memberId.equals(leader), isDrained(), isReady, standsBy);
     }
 
     /** Whether it should get work: it is ready, and not drained. */

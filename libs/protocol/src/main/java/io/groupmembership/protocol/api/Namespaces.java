@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the parameter {@code after} for the next page; null on the last one
  */
-public record Namespaces(
-        List<Usage> namespaces, @Nullable String next) {
+public record Namespaces(List<Usage> namespaces, @Nullable String next) {
     /**
      * Both maps have the names in {@link io.groupmembership.protocol.NamespaceLimit}.
      *

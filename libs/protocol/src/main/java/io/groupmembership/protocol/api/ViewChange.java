@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The difference between a view and the previous one: the data of an event of type {@code view}.
  *
  * @param amended members that were changed, as they are now; absent if there are none
+ * @param summary what happened, for people, as in "b crashed; c leads"; absent from older nodes
  */
 public record ViewChange(
         String namespace,
@@ -15,7 +16,20 @@ public record ViewChange(
         @Nullable String leader,
         List<Member> joined,
         List<Left> left,
-        @Nullable List<Member> amended) {
+        @Nullable List<Member> amended,
+        @Nullable String summary) {
+    /** Without a summary. */
+    public ViewChange(
+            String namespace,
+            String group,
+            long view,
+            @Nullable String leader,
+            List<Member> joined,
+            List<Left> left,
+            @Nullable List<Member> amended) {
+        this(namespace, group, view, leader, joined, left, amended, null);
+    }
+
     /** A membership that has ended. The reason is left, crashed, evicted or replaced. */
     public record Left(String memberId, long incarnation, String reason) {}
 }

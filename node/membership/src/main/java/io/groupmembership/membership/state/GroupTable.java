@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupTable {
     private final TreeMap<GroupKey, GroupState> groups = new TreeMap<>();
     private final SeatLoad seatLoad = new SeatLoad();
+    private final TermTable terms = new TermTable();
     private final NamespaceTable namespaces;
     private long viewFloor;
     private int memberCount;
@@ -53,6 +54,10 @@ final class GroupTable {
 
     SeatLoad seatLoad() {
         return seatLoad;
+    }
+
+    TermTable terms() {
+        return terms;
     }
 
     long longestLeaseMillis() {
@@ -124,6 +129,7 @@ final class GroupTable {
         raiseViewFloor(group.view());
         groups.remove(group.key());
         group.countOut(namespaces);
+        terms.forget(group.key());
         applying.events().groupForgotten(group.key());
     }
 }

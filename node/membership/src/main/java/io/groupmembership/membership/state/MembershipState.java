@@ -18,6 +18,7 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.Term;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.protocol.lease.ShardList;
 import java.util.ArrayList;
@@ -170,7 +171,14 @@ public final class MembershipState {
     }
 
     private Result apply(Command command, Applying applying) {
+        TermTable terms = tables.groups().terms();
+        boolean wasKept = terms.isKept();
         raiseLevel(FormatLevel.of(command));
+        if (terms.isKept() && !wasKept) {
+            tables.groups()
+                    .all()
+                    .forEach(group -> terms.begin(group, applying.entry().leaderMillis()));
+        }
         return switch (command) {
             case Command.Join join -> members.join(join, applying);
             case Command.Leave leave -> members.leave(leave, applying);
@@ -394,6 +402,11 @@ public final class MembershipState {
                 .toList();
     }
 
+    /** Who has led a group, the oldest first; nobody below format level 8. */
+    public List<Term> terms(GroupKey key) {
+        return tables.groups().terms().of(key);
+    }
+
     public Optional<KvEntry> kv(String key) {
         return tables.store().get(key);
     }
@@ -467,6 +480,7 @@ public final class MembershipState {
         // older nodes keep no reserve, and must arrive at the same state
         if (needed.includes(FormatLevel.SEAT_MOVES)) {
             tables.groups().seatLoad().keepReserve();
+            tables.groups().terms().keep();
         }
     }
 

@@ -2,6 +2,7 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Happening;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -12,7 +13,9 @@ import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,7 @@ final class NextView {
     private final List<Member> joined = new ArrayList<>();
     private final List<ViewChange.Left> left = new ArrayList<>();
     private final List<Member> amended = new ArrayList<>();
+    private final Map<Long, Happening> amendments = new HashMap<>();
 
     NextView(Tables tables, GroupState group, Applying applying) {
         this.tables = tables;
@@ -123,6 +127,8 @@ final class NextView {
 
     /** Replaces a member with its changed version. */
     void amend(Member member) {
+        Member before = group.members().byIncarnation(member.incarnation()).orElseThrow();
+        amendments.put(member.incarnation(), Happening.between(before, member));
         group.members().replace(member);
         amended.add(member.inHistory());
     }
@@ -140,10 +146,18 @@ final class NextView {
                 group.leader(),
                 List.copyOf(joined),
                 List.copyOf(left),
-                List.copyOf(amended));
+                List.copyOf(amended),
+                news());
         tables.history().add(change);
         applying.events().viewChanged(change);
         group.settleShards(applying);
         group.countIn(tables.namespaces());
+    }
+
+    private ViewChange.News news() {
+        TermTable terms = tables.groups().terms();
+        return terms.isKept()
+                ? new ViewChange.News(terms.follow(group, left), Map.copyOf(amendments))
+                : ViewChange.News.UNKNOWN;
     }
 }

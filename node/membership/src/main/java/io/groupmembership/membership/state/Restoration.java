@@ -3,6 +3,7 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Happening;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.RemovalRecord;
@@ -14,7 +15,7 @@ import java.util.UUID;
 /**
  * Creates the initial state of a new cluster from a backup.
  *
- * <p>Groups with their policies, shard counts and view numbers, values, limits and removal records are kept. Members are not: their leases
+ * <p>Groups with their policies, shard counts and view numbers, values, limits, removal records and past leaders are kept. Members are not: their leases
  * were granted by nodes of the old cluster, and their keys are derived from its secrets. Each gets a removal record
  * that says that it must join again; kept members do so by themselves, with their changes. The recovery epoch is a later one, so all further numbers are larger than any that
  * the old cluster used after the backup; watchers start over, and values have new versions.
@@ -71,7 +72,11 @@ public final class Restoration {
                         false, backup.tables().namespaces().limits().settings()));
         backup.removalRecords().all().forEach(state.removalRecords()::add);
         for (GroupState group : backup.groupStates()) {
-            state.restore(withoutMembers(group, floor, backup, atMillis));
+            GroupState restored = withoutMembers(group, floor, backup, atMillis);
+            state.restore(restored);
+            TermTable terms = state.tables().groups().terms();
+            backup.terms(group.key()).forEach(term -> terms.add(group.key(), term));
+            terms.end(restored, Happening.RESTORED);
             for (Member member : group.members().toArray()) {
                 state.removalRecords().add(removal(group.key(), member, state, backup, atMillis));
                 state.tables().kept().remember(group.key(), member);

@@ -3,6 +3,7 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Happening;
 import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.RemovalRecord;
@@ -39,7 +40,7 @@ import java.util.zip.CheckedOutputStream;
  * <pre>
  * "GMSNAP" (6 bytes), a zero, the version (1 byte): that of the state's {@link FormatLevel}
  * body: identity and counters, nodes, groups with members and shards, history, removals, results, key-value entries,
- *       limits of namespaces
+ *       limits of namespaces, terms of leaders
  * CRC-32C of all before it (8 bytes)
  * </pre>
  *
@@ -189,6 +190,7 @@ public final class Snapshot {
         if (state.level().snapshotVersion() >= WITH_LIMITS) {
             LimitTable limits = state.tables().namespaces().limits();
             LimitCodec.write(out.putBoolean(limits.isManaged()), limits.settings());
+            state.groupStates().forEach(group -> state.tables().groups().terms().write(out, group.key()));
         }
     }
 
@@ -227,6 +229,7 @@ public final class Snapshot {
         }
         if (version >= WITH_LIMITS) {
             state.tables().namespaces().limits().set(new Command.PutLimits(in.getBoolean(), LimitCodec.read(in)));
+            state.groupStates().forEach(group -> state.tables().groups().terms().read(in, group.key()));
         }
         return state;
     }
@@ -244,6 +247,12 @@ public final class Snapshot {
         });
         if (state.writesLeading()) {
             writeMembers(out, change.amended(), change.group(), state);
+        }
+        if (state.level().snapshotVersion() >= WITH_LIMITS) {
+            out.putBoolean(change.news().leadMoved())
+                    .putSize(change.news().amendments().size());
+            new TreeMap<>(change.news().amendments())
+                    .forEach((incarnation, what) -> out.putLong(incarnation).putByte(what.ordinal()));
         }
     }
 
@@ -293,7 +302,17 @@ public final class Snapshot {
             gone.add(new ViewChange.Left(MemberCodec.readMember(in, slots, version), EntryCodec.readReason(in)));
         }
         List<Member> amended = version >= WITH_AMENDMENTS ? readMembers(in, group, state, version) : List.of();
-        return new ViewChange(position, group, view, leader, joined, List.copyOf(gone), amended);
+        ViewChange.News news = version >= WITH_LIMITS ? readNews(in) : ViewChange.News.UNKNOWN;
+        return new ViewChange(position, group, view, leader, joined, List.copyOf(gone), amended, news);
+    }
+
+    private static ViewChange.News readNews(WireReader in) {
+        boolean leadMoved = in.getBoolean();
+        Map<Long, Happening> amendments = new HashMap<>();
+        for (int left = in.getSize(ANY_COUNT); left > 0; left--) {
+            amendments.put(in.getLong(), TermTable.readHappening(in));
+        }
+        return new ViewChange.News(leadMoved, Map.copyOf(amendments));
     }
 
     private static void write(WireWriter out, RemovalRecord removal) {

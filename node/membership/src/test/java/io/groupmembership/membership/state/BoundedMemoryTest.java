@@ -291,6 +291,7 @@ class BoundedMemoryTest {
     }
 
     private static ViewChange change(long number, List<Member> joined) {
-        return new ViewChange(number, PAYMENTS, number, Optional.of("a"), joined, List.of(), List.of());
+        return new ViewChange(
+                number, PAYMENTS, number, Optional.of("a"), joined, List.of(), List.of(), ViewChange.News.UNKNOWN);
     }
 }

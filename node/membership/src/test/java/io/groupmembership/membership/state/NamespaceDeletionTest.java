@@ -33,9 +33,7 @@ class NamespaceDeletionTest {
 
     private List<String> namespaces() {
         return new NamespaceMeter(cluster.state())
-                .page("").namespaces().stream()
-                        .map(Namespaces.Usage::namespace)
-                        .toList();
+                .page("").namespaces().stream().map(Namespaces.Usage::namespace).toList();
     }
 
     @Test

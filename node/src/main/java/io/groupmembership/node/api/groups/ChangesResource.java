@@ -74,6 +74,7 @@ public class ChangesResource {
                 change.leader().orElse(null),
                 change.joined(),
                 left,
-                change.members());
+                change.members(),
+                change.summary());
     }
 }

@@ -8,11 +8,13 @@ import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.LargeAnswers;
+import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.Removals;
+import io.groupmembership.protocol.api.SilentMembers;
 import io.groupmembership.protocol.api.View;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
@@ -49,8 +51,16 @@ public class GroupResource {
     private final EncodedBodies bodies;
     private final Policies policies;
     private final RemovalsResource removals;
+    private final SilentResource silent;
 
-    GroupResource(Reads reads, Writes writes, EncodedBodies bodies, Policies policies, RemovalsResource removals) {
+    GroupResource(
+            Reads reads,
+            Writes writes,
+            EncodedBodies bodies,
+            Policies policies,
+            RemovalsResource removals,
+            SilentResource silent) {
+        this.silent = silent;
         this.policies = policies;
         this.removals = removals;
         this.reads = reads;
@@ -89,10 +99,14 @@ public class GroupResource {
         return LargeAnswers.of(
                 http, reads.read(http, state -> ViewReading.of(state, group)).thenCompose(reading -> {
                     if (!reading.known()) {
-                        throw Problems.notFound("unknown-group", "the group " + group + " does not exist");
+                        throw unknown(group);
                     }
                     return bodies.view(reading, filter);
                 }));
+    }
+
+    static ProblemException unknown(GroupKey group) {
+        return Problems.notFound("unknown-group", "the group " + group + " does not exist");
     }
 
     @DELETE
@@ -165,6 +179,21 @@ public class GroupResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         return removals.removals(http, Optional.of(ResourceNames.group(namespace, groupName)));
+    }
+
+    @GET
+    @Path("/silent")
+    @Operation(
+            operationId = "getSilentMembersOfGroup",
+            summary = "The members of a group that are missing heartbeats now",
+            description = "Whichever node monitors them, as far as the answering node knows.")
+    @APIResponse(
+            responseCode = "200",
+            description = "The members, the first 1,000 of them",
+            content = @Content(schema = @Schema(implementation = SilentMembers.class)))
+    public CompletionStage<SilentMembers> silent(
+            @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
+        return silent.of(ResourceNames.group(namespace, groupName));
     }
 
     static Removal removal(RemovalRecord record, boolean kept) {

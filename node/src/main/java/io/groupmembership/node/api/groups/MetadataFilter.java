@@ -70,7 +70,8 @@ public record MetadataFilter(List<String> terms) {
                 change.leader(),
                 select(change.joined()),
                 left,
-                select(change.amended()));
+                select(change.amended()),
+                change.news());
     }
 
     private boolean matches(Member member) {

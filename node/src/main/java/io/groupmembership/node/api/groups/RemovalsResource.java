@@ -70,9 +70,7 @@ public class RemovalsResource {
 
     /** @param group empty for all groups */
     CompletionStage<Response> removals(RoutingContext http, Optional<GroupKey> group) {
-        long sinceMillis = QueryParameters.single(http, "since")
-                .map(RemovalsResource::millis)
-                .orElse(Long.MIN_VALUE);
+        long sinceMillis = millis(http, "since").orElse(Long.MIN_VALUE);
         return LargeAnswers.of(
                 http,
                 reads.read(http, state -> state.removals(group, sinceMillis))
@@ -80,11 +78,11 @@ public class RemovalsResource {
                                 records.size(), EncodedBodies.REFERENCE_BYTES, json -> write(json, records))));
     }
 
-    private static long millis(String since) {
+    static Optional<Long> millis(RoutingContext http, String parameter) {
         try {
-            return Instant.parse(since).toEpochMilli();
+            return QueryParameters.single(http, parameter).map(Instant::parse).map(Instant::toEpochMilli);
         } catch (DateTimeException | ArithmeticException e) {
-            throw Problems.invalidParameter("since", "must be a time in UTC, as in 2026-01-31T12:00:00Z");
+            throw Problems.invalidParameter(parameter, "must be a time in UTC, as in 2026-01-31T12:00:00Z");
         }
     }
 

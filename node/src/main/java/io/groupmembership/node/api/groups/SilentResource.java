@@ -1,8 +1,10 @@
 package io.groupmembership.node.api.groups;
 
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.api.SilentMembers;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
@@ -16,6 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 /** The members that may be removed next. */
+@ApplicationScoped
 @Path("/v1/silent")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members")
@@ -41,6 +44,14 @@ public class SilentResource {
             content = @Content(schema = @Schema(implementation = SilentMembers.class)))
     public CompletionStage<SilentMembers> silent() {
         return reads.readHere(state -> missed.now(state, System.nanoTime())).thenApply(SilentResource::answer);
+    }
+
+    /** For {@link GroupResource}. */
+    CompletionStage<SilentMembers> of(GroupKey group) {
+        return reads.readHere(state -> missed.now(state, System.nanoTime()))
+                .thenApply(all -> answer(all.stream()
+                        .filter(one -> one.member().group().equals(group))
+                        .toList()));
     }
 
     private static SilentMembers answer(List<MissedHeartbeats.Missing> missing) {

@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.groups;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.groupmembership.membership.ChangeSummary;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeadEligibility;
@@ -52,6 +53,7 @@ public final class ViewJson {
             writeMembers(json, change.amended(), monitors);
             json.writeEndArray();
         }
+        json.writeStringField("summary", ChangeSummary.of(change));
         json.writeEndObject();
     }
 
@@ -74,12 +76,16 @@ public final class ViewJson {
             json.writeStringField("address", member.spec().address());
             json.writeNumberField("incarnation", member.incarnation());
             json.writeStringField("monitor", monitors.of(member.monitorSlot()));
+            json.writeBooleanField("hasAgent", member.spec().hasAgent());
             json.writeBooleanField("fenced", member.spec().hasAgent());
             LeadEligibility leading = member.leading();
             if (leading != null) {
                 json.writeBooleanField("drained", leading.drained());
                 json.writeBooleanField("ready", !leading.unready());
                 json.writeNumberField("leadOrder", leading.order());
+            }
+            if (member.spec().runsWhileLeader() || member.spec().standsBy()) {
+                json.writeBooleanField("standby", true);
             }
             json.writeObjectFieldStart("metadata");
             for (Map.Entry<String, String> entry : member.spec().metadata().entrySet()) {

@@ -11,10 +11,12 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Request.IdempotencyKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.KeptMembers;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.RequestDigest;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.JoinHeaders;
 import io.groupmembership.protocol.api.BatchJoinRequest;
 import io.groupmembership.protocol.api.JoinRequest;
 import io.vertx.ext.web.RoutingContext;
@@ -74,6 +76,13 @@ class Joins {
             return new Asked(group, "members", List.of(JoinValidation.joiner(request)), kept(List.of(request)));
         }
 
+        Asked runningWhileLeader() {
+            List<Joiner> marked = joiners.stream()
+                    .map(joiner -> new Joiner(joiner.spec().runningWhileLeader(), joiner.replaces()))
+                    .toList();
+            return new Asked(group, resource, marked, kept);
+        }
+
         static Asked batch(GroupKey group, BatchJoinRequest batch) {
             return new Asked(
                     group,
@@ -94,7 +103,8 @@ class Joins {
     }
 
     /** Steps 2 to 7. */
-    CompletableFuture<Result.Joins> join(RoutingContext http, Asked asked) {
+    CompletableFuture<Result.Joins> join(RoutingContext http, Asked sent) {
+        Asked asked = runsWhileLeader(http, sent) ? sent.runningWhileLeader() : sent;
         GroupKey group = asked.group();
         // the joiners as sent, because a retry may be bound to another run
         Optional<IdempotencyKey> key =
@@ -107,6 +117,13 @@ class Joins {
                 .thenCompose(_ -> runs.bind(group, asked.joiners()))
                 .thenCompose(bound ->
                         asked.kept().isEmpty() ? amendOrCommit(asked, key, bound) : commitKept(asked, key, bound));
+    }
+
+    /** The mark is only for people, so it never raises the format level. */
+    private boolean runsWhileLeader(RoutingContext http, Asked asked) {
+        return "true".equals(http.request().getHeader(JoinHeaders.WHILE_LEADER))
+                && asked.joiners().stream().allMatch(joiner -> joiner.spec().hasAgent())
+                && replica.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES);
     }
 
     /** The key of a further command of the same request. */

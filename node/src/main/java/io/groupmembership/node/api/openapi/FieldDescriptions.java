@@ -52,8 +52,12 @@ final class FieldDescriptions {
             Map.entry(
                     "Member",
                     Map.of(
+                            "hasAgent",
+                            "whether it has an agent, and so is always fenced before it is removed",
                             "fenced",
-                            "whether this member would be fenced before it is removed: false without an agent",
+                            "the old name of `hasAgent`. It does not say that the member is fenced now",
+                            "standby",
+                            "true if its command runs only while it leads; otherwise absent",
                             "drained",
                             "whether to send it no more work; absent in most members, like `ready` and `leadOrder`",
                             "ready",
@@ -91,6 +95,26 @@ final class FieldDescriptions {
                             "view", "grows by one with each change",
                             "leader", "the member that leads; absent if none does, as in an empty view",
                             "members", "in join order")),
+            Map.entry("ViewChange", Map.of("summary", "what happened, for people; the wording may change")),
+            Map.entry(
+                    "Leaders",
+                    Map.of(
+                            "recorded", "false below format level 8, at which the record begins",
+                            "terms", "the newest first; between two terms, there may be a time without a leader")),
+            Map.entry(
+                    "Term",
+                    Map.of(
+                            "token", "the leader's fencing token",
+                            "view", "the first view with this leader; absent if it led already when the record began",
+                            "since", "by the clock of the node that led then, RFC 3339 in UTC",
+                            "end", "absent while it leads")),
+            Map.entry(
+                    "TermEnd",
+                    Map.of(
+                            "view", "the first view after the term",
+                            "reason",
+                                    "left, crashed, evicted, replaced, drained, not-ready, gave-up, recovered or restored",
+                            "why", "the reason in words that follow the member's name")),
             Map.entry(
                     "Policy",
                     Map.of(
@@ -150,6 +174,7 @@ final class FieldDescriptions {
                                     "by the clock of the node that led then, RFC 3339 in UTC; absent if the answering"
                                             + " node does not know it",
                             "leader", "the member that leads in the new view; absent if none does",
+                            "summary", "what happened, for people; the wording may change",
                             "joined", "how many joined",
                             "left", "how many left, by reason: left, crashed, evicted, replaced",
                             "members",

@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft.configuration;
 
-import io.groupmembership.protocol.Limits;
 import io.groupmembership.node.raft.PeerNames;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerAddresses;
 import java.util.HashSet;

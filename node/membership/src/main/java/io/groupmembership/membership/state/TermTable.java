@@ -1,0 +1,191 @@
+package io.groupmembership.membership.state;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.Term;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.wire.CorruptDataException;
+import io.groupmembership.membership.wire.WireReader;
+import io.groupmembership.membership.wire.WireWriter;
+import io.groupmembership.protocol.Limits;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who has led each group: at most {@value #MAX_OF_A_GROUP} terms of a group, and {@value #MAX_TERMS} in all. The group
+ * with the most terms loses its oldest, so a group whose leader changes all the time can't push out those of others.
+ *
+ * <p>The record is kept only from format level 8 on, because older nodes must arrive at the same state.
+ */
+final class TermTable {
+    static final int MAX_OF_A_GROUP = 1_000;
+
+    /** At least two for each possible group, so that none loses its present term. */
+    static final int MAX_TERMS = 20_000;
+
+    private static final int ID_BYTES = 4_096;
+
+    private record Length(int terms, GroupKey group) {}
+
+    private final Map<GroupKey, ArrayDeque<Term>> byGroup = new HashMap<>();
+    private final TreeSet<Length> lengths =
+            new TreeSet<>(Comparator.comparingInt(Length::terms).thenComparing(Length::group));
+    private int size;
+    private boolean kept;
+
+    boolean isKept() {
+        return kept;
+    }
+
+    void keep() {
+        kept = true;
+    }
+
+    /** Begins the record of a group that has had a leader for some time. */
+    void begin(GroupState group, long atMillis) {
+        group.leads().ifPresent(leader -> add(group.key(), term(leader, Term.EARLIER, atMillis)));
+    }
+
+    /**
+     * Follows the group's new view.
+     *
+     * @param left the members that this view has removed
+     * @return whether the leader or its token is another one
+     */
+    boolean follow(GroupState group, List<ViewChange.Left> left) {
+        Member leader = group.leads().orElse(null);
+        Term last = last(group.key());
+        Term present = last == null || last.end() != null ? null : last;
+        if (present == null ? leader == null : leader != null && leader.leadOrder() == present.token()) {
+            return false;
+        }
+        if (present != null) {
+            end(group, reason(group, present, left));
+        }
+        if (leader != null) {
+            long earliest = Optional.ofNullable(last(group.key()))
+                    .map(Term::end)
+                    .map(Term.End::atMillis)
+                    .orElse(Long.MIN_VALUE);
+            add(group.key(), term(leader, group.view(), Math.max(earliest, group.changedAtMillis())));
+        }
+        return true;
+    }
+
+    /** Ends the group's present term, if it has one, with its latest view. */
+    void end(GroupState group, Happening reason) {
+        ArrayDeque<Term> terms = byGroup.get(group.key());
+        if (terms != null && terms.getLast().end() == null) {
+            terms.addLast(terms.removeLast().ended(group.view(), group.changedAtMillis(), reason));
+        }
+    }
+
+    private static Happening reason(GroupState group, Term term, List<ViewChange.Left> left) {
+        Member member = group.members().byIncarnation(term.incarnation()).orElse(null);
+        if (member == null) {
+            return left.stream()
+                    .filter(gone -> gone.member().incarnation() == term.incarnation())
+                    .map(gone -> Happening.of(gone.reason()))
+                    .findFirst()
+                    .orElse(Happening.LEFT);
+        }
+        if (member.isHeldBack()) {
+            return member.orUsual().drained() ? Happening.DRAINED : Happening.NOT_READY;
+        }
+        return member.leadOrder() >> Limits.EPOCH_SHIFT > term.token() >> Limits.EPOCH_SHIFT
+                ? Happening.RECOVERED
+                : Happening.GAVE_UP;
+    }
+
+    private static Term term(Member leader, long view, long sinceMillis) {
+        return new Term(leader.memberId(), leader.incarnation(), leader.leadOrder(), view, sinceMillis, null);
+    }
+
+    private @Nullable Term last(GroupKey group) {
+        ArrayDeque<Term> terms = byGroup.get(group);
+        return terms == null ? null : terms.getLast();
+    }
+
+    /** Adds the group's newest term. */
+    void add(GroupKey group, Term term) {
+        ArrayDeque<Term> terms = byGroup.computeIfAbsent(group, _ -> new ArrayDeque<>(1));
+        terms.addLast(term);
+        count(group, terms.size() - 1, terms.size());
+        if (terms.size() > MAX_OF_A_GROUP || size > MAX_TERMS) {
+            Length longest = lengths.last();
+            // a copy, because a deque never shrinks
+            ArrayDeque<Term> shortened = new ArrayDeque<>(Objects.requireNonNull(byGroup.get(longest.group())));
+            shortened.removeFirst();
+            byGroup.put(longest.group(), shortened);
+            count(longest.group(), longest.terms(), shortened.size());
+        }
+    }
+
+    void forget(GroupKey group) {
+        ArrayDeque<Term> terms = byGroup.remove(group);
+        count(group, terms == null ? 0 : terms.size(), 0);
+    }
+
+    private void count(GroupKey group, int before, int after) {
+        size += after - before;
+        lengths.remove(new Length(before, group));
+        if (after > 0) {
+            lengths.add(new Length(after, group));
+        }
+    }
+
+    /** The oldest first. */
+    List<Term> of(GroupKey group) {
+        ArrayDeque<Term> terms = byGroup.get(group);
+        return terms == null ? List.of() : List.copyOf(terms);
+    }
+
+    void write(WireWriter out, GroupKey group) {
+        List<Term> terms = of(group);
+        out.putSize(terms.size());
+        for (Term term : terms) {
+            out.putString(term.memberId())
+                    .putLong(term.incarnation())
+                    .putLong(term.token())
+                    .putLong(term.view())
+                    .putLong(term.sinceMillis());
+            Term.End end = term.end();
+            out.putBoolean(end != null);
+            if (end != null) {
+                out.putLong(end.view())
+                        .putLong(end.atMillis())
+                        .putByte(end.reason().ordinal());
+            }
+        }
+    }
+
+    void read(WireReader in, GroupKey group) {
+        for (int left = in.getSize(MAX_OF_A_GROUP); left > 0; left--) {
+            add(
+                    group,
+                    new Term(
+                            in.getString(ID_BYTES),
+                            in.getLong(),
+                            in.getLong(),
+                            in.getLong(),
+                            in.getLong(),
+                            in.getBoolean() ? new Term.End(in.getLong(), in.getLong(), readHappening(in)) : null));
+        }
+    }
+
+    static Happening readHappening(WireReader in) {
+        int ordinal = in.getByte();
+        if (ordinal >= Happening.values().length) {
+            throw new CorruptDataException("unknown kind of change: " + ordinal);
+        }
+        return Happening.values()[ordinal];
+    }
+}

@@ -1,0 +1,118 @@
+package io.groupmembership.node.api.groups;
+
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.Term;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.api.state.Reads;
+import io.groupmembership.node.http.LargeAnswers;
+import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.protocol.api.Leaders;
+import io.groupmembership.protocol.api.RemovalReason;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+
+/** Who has led a group. */
+@Path("/v1/namespaces/{namespace}/groups/{group}/leaders")
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "groups")
+public class LeadersResource {
+    /** What a term takes until it is written, with its texts. */
+    private static final int TERM_BYTES = 512;
+
+    private final Reads reads;
+    private final EncodedBodies bodies;
+
+    LeadersResource(Reads reads, EncodedBodies bodies) {
+        this.reads = reads;
+        this.bodies = bodies;
+    }
+
+    @GET
+    @Operation(
+            operationId = "getLeaders",
+            summary = "Who led a group, when, and why that ended",
+            description = "The newest first. From format level 8 on, the cluster keeps up to 1,000 terms of a group,"
+                    + " and 20,000 of all groups.")
+    @Parameter(
+            name = "at",
+            in = ParameterIn.QUERY,
+            description = "Only the term at this time, RFC 3339; none if nobody led then, or the record begins later",
+            schema = @Schema(type = SchemaType.STRING, format = "date-time"))
+    @APIResponse(
+            responseCode = "200",
+            description = "The terms",
+            content = @Content(schema = @Schema(implementation = Leaders.class)))
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    public CompletionStage<Response> leaders(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        Optional<Instant> at = RemovalsResource.millis(http, "at").map(Instant::ofEpochMilli);
+        return LargeAnswers.of(
+                http, reads.read(http, state -> leaders(state, group, at)).thenCompose(found -> {
+                    Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
+                    return bodies.unshared(
+                            leaders.terms().size(),
+                            TERM_BYTES,
+                            json -> StrictJson.mapper().writeValue(json, leaders));
+                }));
+    }
+
+    private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Instant> at) {
+        if (state.changedAtMillis(group).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Leaders.Term> terms = state.terms(group).reversed().stream()
+                .map(term -> term(state, group, term))
+                .filter(term -> at.map(term::includes).orElse(true))
+                .toList();
+        return Optional.of(new Leaders(state.level().includes(FormatLevel.SEAT_MOVES), terms));
+    }
+
+    private static Leaders.Term term(MembershipState state, GroupKey group, Term term) {
+        Term.End end = term.end();
+        return new Leaders.Term(
+                term.memberId(),
+                term.token(),
+                term.view() == Term.EARLIER ? null : term.view(),
+                Instant.ofEpochMilli(term.sinceMillis()).toString(),
+                end == null
+                        ? null
+                        : new Leaders.TermEnd(
+                                end.view(),
+                                Instant.ofEpochMilli(end.atMillis()).toString(),
+                                end.reason().word(),
+                                end.reason().words(1) + evidence(state, group, term, end.reason())));
+    }
+
+    /** Empty if the reason says it all, or the removal is no longer on record. */
+    private static String evidence(MembershipState state, GroupKey group, Term term, Happening reason) {
+        return state.removal(group, term.memberId())
+                .filter(removal -> removal.incarnation() == term.incarnation())
+                .filter(_ -> reason == Happening.CRASHED || reason == Happening.EVICTED)
+                .map(removal -> ": " + RemovalReason.of(GroupResource.removal(removal, false)))
+                .orElse("");
+    }
+}
