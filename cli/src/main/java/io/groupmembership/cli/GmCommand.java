@@ -16,6 +16,7 @@ import io.groupmembership.cli.groups.PolicyCommand;
 import io.groupmembership.cli.groups.ShardsCommand;
 import io.groupmembership.cli.groups.WatchCommand;
 import io.groupmembership.cli.kubernetes.RecoverCommand;
+import io.groupmembership.cli.kubernetes.TeamRoleCommand;
 import io.groupmembership.cli.kv.KvCommand;
 import io.groupmembership.cli.local.DownCommand;
 import io.groupmembership.cli.local.StatusCommand;
@@ -129,6 +130,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("backup", () -> new BackupCommand(invocation));
         commands.put("restore", () -> new RestoreCommand(invocation));
         commands.put("recover", () -> new RecoverCommand(invocation));
+        commands.put("team-role", () -> new TeamRoleCommand(invocation));
         commands.put(
                 "bench",
                 () -> elsewhere(

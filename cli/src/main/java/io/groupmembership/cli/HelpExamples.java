@@ -30,7 +30,6 @@ final class HelpExamples {
             Map.entry("nodes replace", "node-2 --at 10.0.0.2:7740 --admin 10.0.0.1:7740"),
             Map.entry("nodes complete-upgrade", "--kubernetes demo"),
             Map.entry("explain", "payments worker-1"),
-            Map.entry("history", "payments"),
             Map.entry("shards", "crawlers --count 256"),
             Map.entry("policy", "payments --interval 2s --misses 4"),
             Map.entry("namespaces", ""),
@@ -47,6 +46,8 @@ final class HelpExamples {
             Map.entry("certs renew", "--life 90d"),
             Map.entry("backup", "monday.gmb"),
             Map.entry("restore", "monday.gmb --data ./restored"),
+            Map.entry("history", "payments --at 03:00"),
+            Map.entry("team-role", "platform/main"),
             Map.entry("recover", "demo-0 --kubernetes demo"),
             Map.entry("completion", "bash"),
             Map.entry("version", ""));

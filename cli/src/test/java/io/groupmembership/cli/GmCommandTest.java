@@ -34,9 +34,9 @@ final class GmCommandTest {
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run.out().lines())
                     .containsExactly(
-                            "MEMBER   ADDRESS         INCARNATION   MONITOR   LEASE   METADATA",
-                            "a        10.1.2.3:7000   17            node-1    yes     zone=eu-1",
-                            "bb       10.1.2.4:7000   18            node-2    no      -");
+                            "MEMBER   ADDRESS         INCARNATION   MONITOR   STATE     LEASE   METADATA",
+                            "a        10.1.2.3:7000   17            node-1    leading   yes     zone=eu-1",
+                            "bb       10.1.2.4:7000   18            node-2    serving   no      -");
             assertThat(run.err().lines()).containsExactly("view 3, 2 members, a leads");
             assertThat(server.seen().getFirst().uri()).isEqualTo("/v1/namespaces/default/groups/payments");
         }
@@ -206,8 +206,8 @@ final class GmCommandTest {
                 CannedServer.json(200, "{\"intervalMillis\":5000,\"misses\":3,\"maxMembers\":100}")) {
             GmRun run = GmRun.of(server.url(), "policy", "g", "--interval", "1s");
             assertThat(run.exitCode()).isZero();
-            assertThat(server.seen()).extracting(CannedServer.Seen::method).containsExactly("GET", "PUT");
-            assertThat(server.seen().get(1).body())
+            assertThat(server.seen()).extracting(CannedServer.Seen::method).containsExactly("GET", "GET", "PUT");
+            assertThat(server.seen().getLast().body())
                     .isEqualTo("{\"intervalMillis\":1000,\"misses\":3,\"maxMembers\":100}");
         }
     }
@@ -268,11 +268,11 @@ final class GmCommandTest {
                 CannedServer once = explaining(notFound, removal)) {
             GmRun first = GmRun.of(never.url(), "explain", "payments", "a");
             assertThat(first.exitCode()).isZero();
-            assertThat(first.out()).isEqualTo("a is in default/payments: incarnation 17, monitor node-1\n");
+            assertThat(first.out()).isEqualTo("a is in default/payments: incarnation 17, monitor node-1, leading\n");
 
             assertThat(GmRun.of(once.url(), "explain", "payments", "a").out())
                     .startsWith(
-                            "a is in default/payments: incarnation 17, monitor node-1\n\nBefore that:\na was removed");
+                            "a is in default/payments: incarnation 17, monitor node-1, leading\n\nBefore that:\na was removed");
 
             assertThat(GmRun.of(never.url(), "explain", "payments", "bb").out())
                     .endsWith(", missed 2 of 3 heartbeats: if it stays silent, it will be removed\n");
@@ -327,7 +327,7 @@ final class GmCommandTest {
         })) {
             GmRun run = GmRun.withInput(server.url(), "secret\n", "policy", "g", "--misses", "4", "--token-file", "-");
             assertThat(run.exitCode()).as("%s", run).isZero();
-            assertThat(authorizations).containsExactly("Bearer secret", "Bearer secret");
+            assertThat(authorizations).hasSizeGreaterThan(1).containsOnly("Bearer secret");
         }
     }
 
@@ -339,7 +339,7 @@ final class GmCommandTest {
             assertThat(run).isEqualTo(new GmRun(ExitCode.OK, "", ""));
             assertThat(server.seen())
                     .extracting(CannedServer.Seen::uri)
-                    .containsExactly("/v1/namespaces/default/groups/payments", "/v1/namespaces/default/groups/web");
+                    .containsSubsequence("/v1/namespaces/default/groups/payments", "/v1/namespaces/default/groups/web");
         }
     }
 

@@ -28,7 +28,7 @@ class JsonOutputTest {
             .build();
 
     /** They run something, print a script, or only have subcommands. */
-    private static final Set<String> NO_REPORT = Set.of("up", "dns", "ui", "completion", "kv", "certs");
+    private static final Set<String> NO_REPORT = Set.of("up", "dns", "ui", "completion", "team-role", "kv", "certs");
 
     private static final String MEMBER =
             "{'memberId':'in','address':'h:1','incarnation':7,'monitor':'node-1','fenced':false,'metadata':{}}";

@@ -1,9 +1,9 @@
 package io.groupmembership.cli.backup;
 
-import io.groupmembership.protocol.Limits;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;

@@ -1,11 +1,11 @@
 package io.groupmembership.cli.certs;
 
-import io.groupmembership.protocol.Limits;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.protocol.Limits;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.api.ViewChange;
@@ -14,11 +15,19 @@ final class ChangeLine {
 
     private ChangeLine() {}
 
+    /** {@code default/payments   view 4   b crashed; c leads}; like {@link #detailed} if the node sent no summary. */
+    static String of(ViewChange change) {
+        String summary = change.summary();
+        return summary == null || summary.isEmpty()
+                ? detailed(change)
+                : line(change.namespace(), change.group(), change.view(), Table.printable(summary), null);
+    }
+
     /**
      * {@code default/payments   view 4   +c(18) -b(9, crashed)   leader a}. Each view changes at least one member. If
      * none is listed, the change affects members that were not selected.
      */
-    static String of(ViewChange change) {
+    static String detailed(ViewChange change) {
         List<String> parts = new ArrayList<>();
         for (Member member : change.joined()) {
             parts.add("+" + member.memberId() + "(" + member.incarnation() + ")");
@@ -27,7 +36,8 @@ final class ChangeLine {
             parts.add("-" + left.memberId() + "(" + left.incarnation() + ", " + left.reason() + ")");
         }
         for (Member member : change.amended() == null ? List.<Member>of() : change.amended()) {
-            parts.add("~" + member.memberId() + "(" + member.incarnation() + MemberRemark.after(", ", member) + ")");
+            parts.add("~" + member.memberId() + "(" + member.incarnation() + ", "
+                    + member.state(change.leader()).words() + ")");
         }
         String what = parts.isEmpty() ? "no matching member" : shortened(parts);
         return line(change.namespace(), change.group(), change.view(), what, change.leader());

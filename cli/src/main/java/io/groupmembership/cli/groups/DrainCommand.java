@@ -4,7 +4,6 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -61,7 +60,9 @@ public final class DrainCommand implements Callable<Integer> {
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
                 Json.write(new AmendRequest(!undo, null, null, null)));
-        byte[] body = Refusal.orAnswer(servers.client(invocation).send(amend)).body();
+        byte[] body = new NamedGroup(servers.client(invocation), namespace.namespace(), group)
+                .ask(amend)
+                .body();
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
             return ExitCode.OK;

@@ -15,6 +15,7 @@ import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Member;
+import io.groupmembership.protocol.api.MemberState;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.SilentMembers;
 import io.groupmembership.protocol.api.View;
@@ -61,14 +62,21 @@ public final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         ApiClient client = servers.client(invocation);
         Answer answer = client.send(Request.get(ApiPath.removal(namespace.namespace(), group, member)));
-        String name = namespace.namespace() + "/" + group;
-        Optional<Member> living = living(client);
+        NamedGroup name = new NamedGroup(client, namespace.namespace(), group);
+        Optional<View> view = view(client);
+        Optional<Member> living = view.stream()
+                .flatMap(known -> known.members().stream())
+                .filter(one -> one.memberId().equals(member))
+                .findFirst();
         if (answer.status() == NOT_FOUND && living.isEmpty()) {
+            name.require();
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
                     member + " is not in " + name + ", and no removal is on record at " + answer.server());
         }
-        Optional<SilentMembers.Silent> silent = living.flatMap(in -> silent(client, in));
+        Optional<SilentMembers.Silent> silent = living.flatMap(in -> name.silent().stream()
+                .filter(one -> one.incarnation() == in.incarnation())
+                .findFirst());
         if (output.isJson()) {
             invocation.out().println(Json.pretty(described(answer, living, silent)));
             return ExitCode.OK;
@@ -76,14 +84,16 @@ public final class ExplainCommand implements Callable<Integer> {
         living.ifPresent(in -> invocation
                 .out()
                 .println(member + " is in " + name + ": incarnation " + in.incarnation() + ", monitor " + in.monitor()
-                        + MemberRemark.after(", ", in)
-                        + silent.map(ExplainCommand::missedHeartbeats).orElse("")));
+                        + ", "
+                        + silent.map(ExplainCommand::missedHeartbeats)
+                                .orElseGet(() -> in.state(view.map(View::leader).orElse(null))
+                                        .words())));
         if (answer.status() == NOT_FOUND) {
             return ExitCode.OK;
         }
         Removal removal = Json.read(Refusal.orAnswer(answer).body(), Removal.class);
         living.ifPresent(_ -> invocation.out().println("\nBefore that:"));
-        new RemovalText(name, removal).lines().forEach(invocation.out()::println);
+        new RemovalText(name.toString(), removal).lines().forEach(invocation.out()::println);
         if (living.isEmpty() && RemovalText.hadNoAgent(removal)) {
             invocation
                     .out()
@@ -108,27 +118,13 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private static String missedHeartbeats(SilentMembers.Silent silent) {
-        return ", missed " + silent.missed() + " of " + silent.misses()
+        return MemberState.SILENT.words() + ", missed " + silent.missed() + " of " + silent.misses()
                 + " heartbeats: if it stays silent, it will be removed";
     }
 
-    /** Empty if it answers, or if this caller may not list silent members. */
-    private static Optional<SilentMembers.Silent> silent(ApiClient client, Member living) {
-        Answer answer = client.send(Request.get(ApiPath.SILENT));
-        return answer.status() == 200
-                ? Json.read(answer.body(), SilentMembers.class).members().stream()
-                        .filter(silent -> silent.incarnation() == living.incarnation())
-                        .findFirst()
-                : Optional.empty();
-    }
-
-    /** Empty if it is not a member, or if this caller may not read the group. */
-    private Optional<Member> living(ApiClient client) {
+    /** Empty if the group does not exist, or if this caller may not read it. */
+    private Optional<View> view(ApiClient client) {
         Answer answer = client.send(Request.get(ApiPath.group(namespace.namespace(), group)));
-        return answer.status() == 200
-                ? Json.read(answer.body(), View.class).members().stream()
-                        .filter(one -> one.memberId().equals(member))
-                        .findFirst()
-                : Optional.empty();
+        return answer.status() == 200 ? Optional.of(Json.read(answer.body(), View.class)) : Optional.empty();
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = "Delete an empty group, and its policy.",
         footer = {
             "",
-            "Its history stays. If a member joins it again, its views and tokens continue",
+            "Its removals stay on record. If a member joins it again, its views and tokens continue",
             "above the earlier ones. Exits with 4 if it has members, or if a member that",
             "joined with --keep may still return."
         })
@@ -63,7 +63,11 @@ final class GroupsDeleteCommand implements Callable<Integer> {
     public Integer call() {
         ParentOptions.refuse(spec, "gm groups delete GROUP -n NAMESPACE");
         Request delete = repeat.apply(Request.write("DELETE", ApiPath.group(namespace.namespace(), group), null));
-        Answer answer = servers.client(invocation).send(delete);
+        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        Answer answer = named.client().send(delete);
+        if (Refusal.hasCode(answer, "unknown-group")) {
+            throw new CliFailure(ExitCode.NOT_FOUND, named.doesNotExist());
+        }
         if (answer.status() == METHOD_NOT_ALLOWED) {
             throw new CliFailure(
                     ExitCode.CONFLICT,

@@ -1,7 +1,9 @@
 package io.groupmembership.cli.groups;
 
+import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.http.Refusal;
@@ -9,6 +11,7 @@ import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.PointInTime;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Removals;
@@ -22,10 +25,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists who left, when and why. */
+/** Lists who left, or who led, with the times and the reasons. */
 @Command(
         name = "history",
-        description = "List who left a group, or any group of the namespace: when and why, newest first.",
+        description = "List who left a group or the namespace, or who led a group: when and why, newest first.",
         footer = {"", "gm explain GROUP MEMBER has the evidence."})
 public final class HistoryCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -46,8 +49,18 @@ public final class HistoryCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             converter = DurationText.class,
-            description = "Only removals in the last TIME, such as 1h.")
+            description = "Only the last TIME, such as 1h.")
     private Optional<Duration> since = Optional.empty();
+
+    @Option(names = "--leaders", description = "List who led the group, and why that ended.")
+    private boolean leaders;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = PointInTime.class,
+            description = "Show who led at this time: 03:00 or 2026-01-31T03:00 in this machine's zone, or RFC 3339.")
+    private Optional<Instant> at = Optional.empty();
 
     public HistoryCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -55,15 +68,41 @@ public final class HistoryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if ((leaders || at.isPresent()) && group.isEmpty()) {
+            throw new CliFailure(ExitCode.USAGE, "GROUP is required with " + (leaders ? "--leaders" : "--at"));
+        }
+        if (at.isPresent() && since.isPresent()) {
+            throw new CliFailure(ExitCode.USAGE, "--at can't be combined with --since");
+        }
+        ApiClient client = servers.client(invocation);
+        Optional<NamedGroup> named = group.map(name -> new NamedGroup(client, namespace.namespace(), name));
+        if (at.isPresent()) {
+            new LeaderHistory(named.orElseThrow(), invocation, output).showAt(at.get());
+        } else if (leaders) {
+            new LeaderHistory(named.orElseThrow(), invocation, output)
+                    .showSince(since.map(Instant.now()::minus).orElse(Instant.MIN));
+        } else {
+            showRemovals(client, named);
+        }
+        return ExitCode.OK;
+    }
+
+    private void showRemovals(ApiClient client, Optional<NamedGroup> named) {
         Request request = Request.get(
                 group.map(name -> ApiPath.removals(namespace.namespace(), name)).orElse(ApiPath.REMOVALS));
         Request limited = since.map(
                         time -> request.query("since", Instant.now().minus(time).toString()))
                 .orElse(request);
-        byte[] body = Refusal.orAnswer(servers.client(invocation).send(limited)).body();
+        byte[] body = Refusal.orAnswer(client.send(limited)).body();
         List<Removals.Removed> removals = Json.read(body, Removals.class).removals().stream()
                 .filter(removal -> removal.namespace().equals(namespace.namespace()))
                 .toList();
+        if (removals.isEmpty()) {
+            named.ifPresent(NamedGroup::require);
+        } else {
+            named.filter(NamedGroup::isMissing)
+                    .ifPresent(deleted -> invocation.err().println(deleted.doesNotExist() + " any more"));
+        }
         if (output.isJson()) {
             invocation.out().println(Json.pretty(new Removals(removals)));
         } else if (removals.isEmpty()) {
@@ -71,7 +110,6 @@ public final class HistoryCommand implements Callable<Integer> {
         } else {
             table(removals).print(invocation.out());
         }
-        return ExitCode.OK;
     }
 
     private static Table table(List<Removals.Removed> removals) {

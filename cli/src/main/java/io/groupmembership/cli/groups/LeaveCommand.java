@@ -5,7 +5,6 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -73,7 +72,7 @@ public final class LeaveCommand implements Callable<Integer> {
                 repeat.apply(Request.write("DELETE", ApiPath.member(namespace.namespace(), group, member), null));
         Request guarded =
                 incarnation.map(n -> leave.query("incarnation", n.toString())).orElse(leave);
-        Answer answer = Refusal.orAnswer(servers.client(invocation).send(guarded));
+        Answer answer = new NamedGroup(servers.client(invocation), namespace.namespace(), group).ask(guarded);
         if (answer.body().length == 0) {
             invocation
                     .out()

@@ -2,6 +2,7 @@ package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.http.Refusal;
@@ -12,10 +13,13 @@ import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Member;
+import io.groupmembership.protocol.api.MemberState;
+import io.groupmembership.protocol.api.SilentMembers;
 import io.groupmembership.protocol.api.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -53,7 +57,8 @@ public final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Request request = selector.apply(consistency.apply(Request.get(ApiPath.group(namespace.namespace(), group))));
-        byte[] body = Refusal.orAnswer(servers.client(invocation).send(request)).body();
+        ApiClient client = servers.client(invocation);
+        byte[] body = Refusal.orAnswer(client.send(request)).body();
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
             return ExitCode.OK;
@@ -66,24 +71,20 @@ public final class MembersCommand implements Callable<Integer> {
                         + (selector.isGiven()
                                 ? Count.of(count, "matching member")
                                 : Count.of(count, "member") + leader(view)));
-        boolean someDiffer = view.members().stream()
-                .anyMatch(member -> !MemberRemark.of(member).isEmpty());
-        List<String> columns = new ArrayList<>(List.of("MEMBER", "ADDRESS", "INCARNATION", "MONITOR"));
-        if (someDiffer) {
-            columns.add("STATE");
-        }
+        Set<Long> silent = new NamedGroup(client, namespace.namespace(), group)
+                .silent().stream().map(SilentMembers.Silent::incarnation).collect(Collectors.toSet());
+        List<String> columns = new ArrayList<>(List.of("MEMBER", "ADDRESS", "INCARNATION", "MONITOR", "STATE"));
         if (output.isWide()) {
             columns.addAll(List.of("LEASE", "METADATA"));
         }
         Table table = new Table(columns.toArray(String[]::new));
         for (Member member : view.members()) {
-            List<Object> row = new ArrayList<>(
-                    List.of(member.memberId(), member.address(), member.incarnation(), member.monitor()));
-            if (someDiffer) {
-                row.add(MemberRemark.of(member, view));
-            }
+            MemberState state =
+                    silent.contains(member.incarnation()) ? MemberState.SILENT : member.state(view.leader());
+            List<Object> row = new ArrayList<>(List.of(
+                    member.memberId(), member.address(), member.incarnation(), member.monitor(), state.words()));
             if (output.isWide()) {
-                row.addAll(List.of(member.fenced() ? "yes" : "no", metadata(member.metadata())));
+                row.addAll(List.of(member.hasAgent() ? "yes" : "no", metadata(member.metadata())));
             }
             table.row(row.toArray());
         }

@@ -72,11 +72,17 @@ public final class PolicyCommand implements Callable<Integer> {
         ApiClient client = servers.client(invocation);
         String path = ApiPath.policy(namespace.namespace(), group);
         byte[] body = Refusal.orAnswer(client.send(Request.get(path))).body();
-        if (interval != null || misses.isPresent() || maxMembers.isPresent() || seats.isPresent()) {
+        NamedGroup named = new NamedGroup(client, namespace.namespace(), group);
+        boolean missing = named.isMissing();
+        boolean changes = interval != null || misses.isPresent() || maxMembers.isPresent() || seats.isPresent();
+        if (changes) {
             Policy changed = changed(Json.read(body, Policy.class));
             byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
                     .body();
             body = answer.length == 0 ? Json.write(changed) : answer;
+        }
+        if (missing) {
+            invocation.err().println(changes ? named.created() : named.doesNotExist() + ": this is the default policy");
         }
         Policy policy = Json.read(body, Policy.class);
         if (policy.warning() != null) {

@@ -97,18 +97,27 @@ public final class ShardsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String path = ApiPath.shards(namespace.namespace(), group);
+        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
         if (count.isPresent()) {
             if (key.isPresent()) {
                 throw new CliFailure(ExitCode.USAGE, "--count can't be combined with --key or --owner-of");
             }
-            byte[] body = send(repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
+            boolean missing = named.isMissing();
+            byte[] body =
+                    send(named, repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
+            if (missing) {
+                invocation.err().println(count.get() > 0 ? named.created() : named.doesNotExist());
+            }
             invocation
                     .out()
                     .println(output.isJson() ? Json.indent(body) : group + " has " + Count.of(count.get(), "shard"));
             return ExitCode.OK;
         }
-        byte[] body = send(Request.get(path));
+        byte[] body = send(named, Request.get(path));
         ShardTable table = Json.read(body, ShardTable.class);
+        if (table.count() == 0) {
+            named.require();
+        }
         if (table.count() == 0 && (key.isPresent() || !output.isJson())) {
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
@@ -125,8 +134,8 @@ public final class ShardsCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private byte[] send(Request request) {
-        Answer answer = servers.client(invocation).send(request);
+    private static byte[] send(NamedGroup named, Request request) {
+        Answer answer = named.client().send(request);
         if (Refusal.hasCode(answer, "not-found")) {
             throw Refusal.olderNode(answer.server(), "shards", "");
         }

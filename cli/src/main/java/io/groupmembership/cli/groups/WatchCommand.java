@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         description = "Print a line for each change of a group, or of every group.",
         footer = {
             "",
-            "-o json prints the data of each event on one line.",
+            "-o wide adds incarnations, and -o json prints the data of each event on one line.",
             "With -l every view still gets a line, which lists only matching members that joined or left.",
             "--exec runs COMMAND at the start and after changes, one run at a time, and repeats a run that fails."
         })
@@ -113,8 +113,23 @@ public final class WatchCommand implements Callable<Integer> {
         if (invocation.out() instanceof StandardOutput output) {
             output.endProcessWithReader();
         }
-        stream(target, OUTAGE_LIMIT).follow(request, this::show);
+        stream(target, OUTAGE_LIMIT).follow(request, event -> {
+            boolean goesOn = show(event);
+            if (seen == 1) {
+                group.ifPresent(name -> sayIfMissing(target, name, event));
+            }
+            return goesOn;
+        });
         return ExitCode.OK;
+    }
+
+    /** Its stream begins with an empty view, like that of a group that exists. */
+    private void sayIfMissing(ServerOptions.Target target, String name, SseEvent first) {
+        NamedGroup named = new NamedGroup(
+                new ApiClient(target.connector(), target.servers(), servers.timeout()), namespace.namespace(), name);
+        if (first.data().contains("\"members\":[]") && named.isMissing()) {
+            invocation.err().println(named.doesNotExist() + ": waiting for its first member");
+        }
     }
 
     private FollowedStream stream(ServerOptions.Target target, Duration outageLimit) {
@@ -166,7 +181,10 @@ public final class WatchCommand implements Callable<Integer> {
     private String line(SseEvent event) {
         byte[] data = event.data().getBytes(StandardCharsets.UTF_8);
         return switch (event.type()) {
-            case "view" -> ChangeLine.of(Json.read(data, ViewChange.class));
+            case "view" -> {
+                ViewChange change = Json.read(data, ViewChange.class);
+                yield output.isWide() ? ChangeLine.detailed(change) : ChangeLine.of(change);
+            }
             case "snapshot" ->
                 Json.read(data, JsonNode.class).has("members")
                         ? ChangeLine.of(Json.read(data, View.class))

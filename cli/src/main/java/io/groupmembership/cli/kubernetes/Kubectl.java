@@ -90,7 +90,7 @@ public final class Kubectl {
     /**
      * Forwards a loopback port to a pod, until this process ends at the latest.
      *
-     * @param target pod/NAME, or service/NAME for one of its pods
+     * @param target pod/NAME
      * @param loopbackPort 0 for a free one
      */
     Forwarded forward(String namespace, String target, int loopbackPort, int port) {

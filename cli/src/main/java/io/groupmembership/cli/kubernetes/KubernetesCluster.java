@@ -39,32 +39,52 @@ public record KubernetesCluster(
     /** @param role the ClusterRole to suggest if the account is missing */
     static KubernetesCluster find(
             Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role, Duration betweenProbes) {
-        String[] found = get(
-                        kubectl,
-                        "groupmembershipcluster/" + wanted.name(),
-                        wanted.namespace(),
-                        "{.metadata.namespace} {.spec.security.transport} {.spec.security.access} .")
-                .split(" ", -1);
-        String namespace = found[0];
-        boolean tls = !"plain".equals(found[1]);
-        boolean open = "open".equals(found[2]);
-        if (!open && account.isEmpty()) {
+        Found found = Found.of(kubectl, wanted);
+        String namespace = found.namespace();
+        if (!found.open() && account.isEmpty()) {
             throw new CliFailure(
                     ExitCode.USAGE,
                     "--service-account: is required, because " + namespace + "/" + wanted.name()
                             + " authenticates its callers. To create an account that may read: kubectl create serviceaccount gm"
                             + " -n " + namespace + "; kubectl create rolebinding gm -n " + namespace
-                            + " --clusterrole=" + role + " --serviceaccount=" + namespace + ":gm");
+                            + " --clusterrole=" + role + " --serviceaccount=" + namespace + ":gm."
+                            + " On a shared cluster, do that in your own namespace, and give NAMESPACE/gm");
         }
+        return reach(kubectl, found, account, betweenProbes);
+    }
+
+    /** What the spec of a cluster says about calling it. */
+    record Found(String namespace, String name, boolean tls, boolean open) {
+        static Found of(Kubectl kubectl, ObjectName wanted) {
+            String[] found = get(
+                            kubectl,
+                            "groupmembershipcluster/" + wanted.name(),
+                            wanted.namespace(),
+                            "{.metadata.namespace} {.spec.security.transport} {.spec.security.access} .")
+                    .split(" ", -1);
+            return new Found(found[0], wanted.name(), !"plain".equals(found[1]), "open".equals(found[2]));
+        }
+    }
+
+    static KubernetesCluster reach(
+            Kubectl kubectl, Found wanted, Optional<ObjectName> account, Duration betweenProbes) {
+        String namespace = wanted.namespace();
+        boolean tls = wanted.tls();
         Optional<TlsFiles> files = tls
                 ? Optional.of(new TlsFiles(
                         authorities(kubectl, namespace, wanted.name()), Optional.empty(), Optional.empty()))
                 : Optional.empty();
-        Optional<Supplier<String>> token =
-                open ? Optional.empty() : account.map(name -> new ServiceAccountToken(kubectl, name, namespace));
+        Optional<Supplier<String>> token = wanted.open()
+                ? Optional.empty()
+                : account.map(name -> new ServiceAccountToken(kubectl, name, namespace));
         String serverName = wanted.name() + "." + namespace + ".svc";
         Connector anybody = new Connector(files, Optional.of(serverName), Optional.empty());
-        int port = new PortForward(kubectl, namespace, wanted.name(), NodePorts.DEFAULT_BASE, betweenProbes)
+        int port = new PortForward(
+                        kubectl,
+                        namespace,
+                        new NodePods(kubectl, namespace, wanted.name()),
+                        NodePorts.DEFAULT_BASE,
+                        betweenProbes)
                 .open(forwarded -> ApiClient.once(anybody, server(tls, forwarded), ALIVE, ANSWER_LIMIT)
                         .isPresent());
         return new KubernetesCluster(server(tls, port), serverName, files, token);
@@ -81,11 +101,16 @@ public record KubernetesCluster(
                 .orElseGet(() -> kubectl.run("get", object, "-o", output));
     }
 
+    /** The ConfigMap with the CAs. */
+    static String authoritiesName(String namespace, String cluster) {
+        return "groupmembership-ca." + namespace + "." + cluster;
+    }
+
     /** Writes the CAs that the operator publishes to a file. */
     static Path authorities(Kubectl kubectl, String namespace, String cluster) {
         String bundle = get(
                 kubectl,
-                "configmap/groupmembership-ca." + namespace + "." + cluster,
+                "configmap/" + authoritiesName(namespace, cluster),
                 Optional.of(namespace),
                 "{.data.ca\\.crt}");
         try {

@@ -6,10 +6,11 @@ import io.groupmembership.cli.kubernetes.Kubectl.Forwarded;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
- * A loopback port that leads to a ready pod of a Service while this process lives. kubectl chooses a pod when it starts,
- * and ends after the first connection that fails. Then it is started again on the same port, and chooses again.
+ * A loopback port that leads to a pod while this process lives. kubectl ends after the first connection that fails.
+ * Then a pod is chosen again, and kubectl is started on the same port.
  *
  * <p>kubectl does not notice a connection that dies silently, or a pod that hangs. So the port is probed, and kubectl is
  * replaced after two probes in a row without an answer. All connections share one tunnel, so probes also go unanswered
@@ -33,15 +34,16 @@ final class PortForward {
 
     private final Kubectl kubectl;
     private final String namespace;
-    private final String target;
+    private final Supplier<String> target;
     private final int port;
     private final Duration betweenProbes;
 
-    PortForward(Kubectl kubectl, String namespace, String service, int port, Duration betweenProbes) {
+    /** @param target chooses pod/NAME; throws {@link CliFailure} if there is none */
+    PortForward(Kubectl kubectl, String namespace, Supplier<String> target, int port, Duration betweenProbes) {
         this.betweenProbes = betweenProbes;
         this.kubectl = kubectl;
         this.namespace = namespace;
-        this.target = "service/" + service;
+        this.target = target;
         this.port = port;
     }
 
@@ -52,13 +54,13 @@ final class PortForward {
      */
     int open(IntPredicate answers) {
         long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-        Forwarded forwarded = kubectl.forward(namespace, target, 0, port);
+        Forwarded forwarded = kubectl.forward(namespace, target.get(), 0, port);
         int loopbackPort = forwarded.port();
         try {
             while (!answers.test(loopbackPort)
                     && forwarded.process().waitFor(END.toMillis(), TimeUnit.MILLISECONDS)
                     && System.nanoTime() - deadlineNanos < 0) {
-                forwarded = kubectl.forward(namespace, target, loopbackPort, port);
+                forwarded = kubectl.forward(namespace, target.get(), loopbackPort, port);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -77,7 +79,7 @@ final class PortForward {
                 current.destroy();
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
                 try {
-                    current = kubectl.forward(namespace, target, loopbackPort, port)
+                    current = kubectl.forward(namespace, target.get(), loopbackPort, port)
                             .process();
                 } catch (CliFailure e) {
                     // no pod is ready, or Kubernetes does not answer: try again

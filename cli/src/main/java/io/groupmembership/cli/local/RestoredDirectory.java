@@ -159,8 +159,8 @@ public final class RestoredDirectory {
                         && !Files.exists(draft.resolve("files").resolve(name)))
                 .toList();
         boolean used = moved.stream()
-                .flatMap(
-                        name -> Stream.of(VolumeIdentity.LOCK_FILE_NAME, VolumeIdentity.STORAGE_NAME).map(path.resolve(name)::resolve))
+                .flatMap(name -> Stream.of(VolumeIdentity.LOCK_FILE_NAME, VolumeIdentity.STORAGE_NAME)
+                        .map(path.resolve(name)::resolve))
                 .anyMatch(Files::exists);
         return used ? List.of() : moved;
     }

@@ -74,7 +74,11 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
         String path = ApiPath.namespace(namespace) + (evict ? "?evict=true" : "");
         ApiClient client = servers.client(invocation);
         long begunNanos = System.nanoTime();
-        Answer answer = NamespacesCommand.accepted(client.send(Request.write("DELETE", path, null)));
+        Answer answer = client.send(Request.write("DELETE", path, null));
+        if (Refusal.hasCode(answer, "unknown-namespace")) {
+            throw new CliFailure(ExitCode.NOT_FOUND, "the namespace " + namespace + " has no groups and no keys");
+        }
+        NamespacesCommand.accepted(answer);
         for (boolean told = false; answer.status() == HttpURLConnection.HTTP_ACCEPTED; ) {
             long members = Json.read(answer.body(), Namespaces.Usage.class)
                     .used()

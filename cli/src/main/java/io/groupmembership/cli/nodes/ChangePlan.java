@@ -1,6 +1,5 @@
 package io.groupmembership.cli.nodes;
 
-import io.groupmembership.protocol.Limits;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.local.LocalNode;
 import io.groupmembership.cli.nodes.ChangeStep.Configure;
@@ -12,6 +11,7 @@ import io.groupmembership.cli.nodes.ChangeStep.Refuse;
 import io.groupmembership.cli.nodes.ChangeStep.SetAside;
 import io.groupmembership.cli.nodes.ChangeStep.Wait;
 import io.groupmembership.cli.nodes.ChangeStep.WriteHere;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerId;

@@ -34,8 +34,8 @@ final class PortForwardTest {
             exit 1
             """;
 
-    private static final String FIRST = "port-forward -n shop service/demo :7070 --address 127.0.0.1";
-    private static final String AGAIN = "port-forward -n shop service/demo 4711:7070 --address 127.0.0.1";
+    private static final String FIRST = "port-forward -n shop pod/demo-0 :7070 --address 127.0.0.1";
+    private static final String AGAIN = "port-forward -n shop pod/demo-0 4711:7070 --address 127.0.0.1";
 
     @TempDir
     Path directory;
@@ -47,7 +47,8 @@ final class PortForwardTest {
     private PortForward forward(Duration betweenProbes) throws IOException {
         Path program = FakeKubectl.write(directory, KUBECTL);
         Map<String, String> environment = Map.of("GM_KUBECTL", program.toString(), "PATH", System.getenv("PATH"));
-        return new PortForward(new Kubectl(environment, Optional.empty()), "shop", "demo", 7070, betweenProbes);
+        return new PortForward(
+                new Kubectl(environment, Optional.empty()), "shop", () -> "pod/demo-0", 7070, betweenProbes);
     }
 
     private void loseConnection() {

@@ -63,7 +63,7 @@ class PageIT {
             agent.kill();
 
             // then
-            shows(page, "#changes .row", "worker-1 out, crashed");
+            shows(page, "#changes .row", "worker-1 crashed");
             page.evaluate("document.querySelector('#changes .row').click()");
             shows(page, "#evidence dl", "crashed");
             shows(page, "#evidence table", "no answer");
@@ -100,7 +100,7 @@ class PageIT {
     }
 
     @Test
-    void theDialogOfADrainShowsTheMember() throws Exception {
+    void aDrainShowsInTheChangesAndInTheTimelineOfLeaders() throws Exception {
         // given
         NodeApi node = cluster.apis().getFirst();
         Group group = new Group(cluster, "draining").withPolicy(Group.PATIENT);
@@ -109,14 +109,25 @@ class PageIT {
         page.open(node.base());
         assertThat(node.post(group.member("tired"), Map.of("drained", true)).status())
                 .isEqualTo(200);
-        shows(page, "#changes", "tired changed");
+        shows(page, "#changes", "tired was drained; nobody leads");
+        shows(page, "#members .list", "drained");
 
         // when; the members of other tests may be removed meanwhile, so it need not be the first row
         page.evaluate("[...document.querySelectorAll('#changes .row')]"
-                + ".find((row) => row.textContent.includes('tired changed')).click()");
+                + ".find((row) => row.textContent.includes('tired was drained')).click()");
 
         // then
         shows(page, "#evidence dl", "drained");
+
+        // when
+        page.evaluate("document.querySelector('#evidence').close()");
+        page.evaluate("[...document.querySelectorAll('#groups .row')]"
+                + ".find((row) => row.textContent.includes('draining')).click()");
+        shows(page, "#leaders .term", "tired was drained");
+        page.evaluate("document.querySelector('#leaders .row').click()");
+
+        // then
+        shows(page, "#terms table", "was drained");
         assertThat(page.errors()).isEmpty();
         assertThat(node.delete(group.member("tired")).status()).isEqualTo(200);
         page.end();

@@ -1,0 +1,75 @@
+package io.groupmembership.cli.groups;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.show.Json;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.SilentMembers;
+import java.util.List;
+import java.util.Optional;
+
+/** The group that a command is about. Many answers of the nodes don't tell a missing group from an empty one. */
+record NamedGroup(ApiClient client, String namespace, String name) {
+    /** False if that is unknown, for example because this caller may not read the group. */
+    boolean isMissing() {
+        // a selector that matches nobody keeps the answer small
+        Request view = Request.get(ApiPath.group(namespace, name)).query("metadata", "groupmembership.io/nobody");
+        return aside(view)
+                .filter(answer -> Refusal.hasCode(answer, "unknown-group"))
+                .isPresent();
+    }
+
+    /** A question that only adds to what the command says, and so must not make it fail. */
+    private Optional<Answer> aside(Request request) {
+        try {
+            return Optional.of(client.send(request));
+        } catch (CliFailure e) {
+            return Optional.empty();
+        }
+    }
+
+    String doesNotExist() {
+        return "the group " + this + " does not exist";
+    }
+
+    String created() {
+        return "the group " + this + " did not exist, and was created";
+    }
+
+    /** Call this before saying that something in the group is missing. */
+    void require() {
+        if (isMissing()) {
+            throw new CliFailure(ExitCode.NOT_FOUND, doesNotExist());
+        }
+    }
+
+    /** Like {@link Refusal#orAnswer}, but blames a missing group. */
+    Answer ask(Request request) {
+        Answer answer = client.send(request);
+        if (answer.status() == 404) {
+            require();
+        }
+        return Refusal.orAnswer(answer);
+    }
+
+    /** The members that are missing heartbeats; none if that is unknown. */
+    List<SilentMembers.Silent> silent() {
+        return aside(Request.get(ApiPath.group(namespace, name) + "/silent"))
+                // older nodes have only the list of all groups
+                .flatMap(answer -> answer.status() == 404 ? aside(Request.get(ApiPath.SILENT)) : Optional.of(answer))
+                .filter(answer -> answer.status() == 200)
+                .map(answer -> Json.read(answer.body(), SilentMembers.class))
+                .filter(silent -> silent.total() > 0)
+                .map(SilentMembers::members)
+                .orElse(List.of());
+    }
+
+    @Override
+    public String toString() {
+        return namespace + "/" + name;
+    }
+}
