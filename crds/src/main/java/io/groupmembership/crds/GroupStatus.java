@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param memberIds the ids of the first {@value #MAX_MEMBER_IDS} members, in join order
  * @param changedAt when the view changed
  * @param shards absent unless the spec has shards
+ * @param leaderToken the leader's fencing token
+ * @param state one of the words in {@link GroupState}
+ * @param message the reasons for the state
+ * @param pods how many of the labelled pods are members, as in 3/4; ?/4 if that is unknown
+ * @param current absent while the nodes can't be read. The view, its members and the shards keep their last values then
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -35,7 +40,12 @@ public record GroupStatus(
 
         @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant changedAt,
 
-        @Nullable ShardsStatus shards) {
+        @Nullable ShardsStatus shards,
+        @Nullable Long leaderToken,
+        @Nullable String state,
+        @Nullable String message,
+        @Nullable String pods,
+        @Nullable CurrentGroup current) {
     /** Condition: the group's cluster is known, allows its namespace, and manages the group as its spec requests. */
     public static final String READY = "Ready";
 
@@ -76,7 +86,44 @@ public record GroupStatus(
             @Nullable List<String> memberIds,
             @Nullable Instant changedAt,
             @Nullable ShardsStatus shards) {
+        this(
+                observedGeneration,
+                conditions,
+                cluster,
+                view,
+                members,
+                leader,
+                memberIds,
+                changedAt,
+                shards,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+
+    public GroupStatus(
+            @Nullable Long observedGeneration,
+            @Nullable List<Condition> conditions,
+            @Nullable String cluster,
+            @Nullable Long view,
+            @Nullable Integer members,
+            @Nullable String leader,
+            @Nullable List<String> memberIds,
+            @Nullable Instant changedAt,
+            @Nullable ShardsStatus shards,
+            @Nullable Long leaderToken,
+            @Nullable String state,
+            @Nullable String message,
+            @Nullable String pods,
+            @Nullable CurrentGroup current) {
         this.shards = shards;
+        this.leaderToken = leaderToken;
+        this.state = state;
+        this.message = message;
+        this.pods = pods;
+        this.current = current;
         this.observedGeneration = observedGeneration;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.cluster = cluster;
@@ -99,6 +146,11 @@ public record GroupStatus(
         builder.memberIds = memberIds;
         builder.changedAt = changedAt;
         builder.shards = shards;
+        builder.leaderToken = leaderToken;
+        builder.state = state;
+        builder.message = message;
+        builder.pods = pods;
+        builder.current = current;
         return builder;
     }
 
@@ -117,6 +169,11 @@ public record GroupStatus(
         private List<String> memberIds = List.of();
         private @Nullable Instant changedAt;
         private @Nullable ShardsStatus shards;
+        private @Nullable Long leaderToken;
+        private @Nullable String state;
+        private @Nullable String message;
+        private @Nullable String pods;
+        private @Nullable CurrentGroup current;
 
         private Builder() {}
 
@@ -165,9 +222,47 @@ public record GroupStatus(
             return this;
         }
 
+        public Builder leaderToken(@Nullable Long value) {
+            leaderToken = value;
+            return this;
+        }
+
+        public Builder state(@Nullable String value) {
+            state = value;
+            return this;
+        }
+
+        public Builder message(@Nullable String value) {
+            message = value;
+            return this;
+        }
+
+        public Builder pods(@Nullable String value) {
+            pods = value;
+            return this;
+        }
+
+        public Builder current(@Nullable CurrentGroup value) {
+            current = value;
+            return this;
+        }
+
         public GroupStatus build() {
             return new GroupStatus(
-                    observedGeneration, conditions, cluster, view, members, leader, memberIds, changedAt, shards);
+                    observedGeneration,
+                    conditions,
+                    cluster,
+                    view,
+                    members,
+                    leader,
+                    memberIds,
+                    changedAt,
+                    shards,
+                    leaderToken,
+                    state,
+                    message,
+                    pods,
+                    current);
         }
     }
 }

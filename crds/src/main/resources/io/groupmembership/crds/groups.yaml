@@ -22,7 +22,7 @@ spec:
         - name: Members
           type: integer
           description: How many members the view has
-          jsonPath: .status.members
+          jsonPath: .status.current.members
         - name: View
           type: integer
           description: The number of the view
@@ -30,7 +30,7 @@ spec:
         - name: Leader
           type: string
           description: The member that leads the group
-          jsonPath: .status.leader
+          jsonPath: .status.current.leader
         - name: Changed
           type: date
           description: When the view changed
@@ -41,7 +41,7 @@ spec:
         - name: Shards
           type: string
           description: How many shards have an owner, of how many
-          jsonPath: .status.shards.summary
+          jsonPath: .status.current.shards
         - name: Cluster
           type: string
           description: The cluster that the group belongs to
@@ -57,6 +57,19 @@ spec:
           description: The Service whose endpoint is the leader
           priority: 1
           jsonPath: .spec.leaderService
+        - name: Pods
+          type: string
+          description: How many of the labelled pods are members
+          jsonPath: .status.pods
+        - name: State
+          type: string
+          description: The state in one word. kubectl describe has the reasons
+          jsonPath: .status.state
+        - name: Names
+          type: string
+          description: The first members
+          priority: 1
+          jsonPath: .status.current.names
       schema:
         openAPIV3Schema:
           type: object
@@ -270,3 +283,112 @@ spec:
                       type: string
                       description: The owned shards and their count, as in 255/256.
                       maxLength: 11
+                leaderToken:
+                  type: integer
+                  format: int64
+                  description: The leader's fencing token.
+                  minimum: 0
+                state:
+                  type: string
+                  description: Healthy, Degraded, NoLeader, Down, Empty, Refused, NodesUnreachable or NoCluster.
+                  maxLength: 63
+                message:
+                  type: string
+                  description: The reasons for the state.
+                  maxLength: 4096
+                pods:
+                  type: string
+                  description: How many of the labelled pods are members, as in 3/4, or ?/4 if that is unknown.
+                  maxLength: 21
+                current:
+                  type: object
+                  description: Who is in and who is not. Absent while the nodes can't be read; the other fields keep their last values then.
+                  required: [members]
+                  properties:
+                    members:
+                      type: integer
+                      format: int32
+                      description: How many members the view has.
+                      minimum: 0
+                    leader:
+                      type: string
+                      description: The member that leads the group. Absent if there is none.
+                      maxLength: 253
+                    shards:
+                      type: string
+                      description: The owned shards and their count, as in 255/256.
+                      maxLength: 11
+                    names:
+                      type: string
+                      description: The first members, for people.
+                      maxLength: 1024
+                    roster:
+                      type: array
+                      description: At most 50 members. The leader and those in trouble come first.
+                      maxItems: 50
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required: [name, state]
+                        properties:
+                          name:
+                            type: string
+                            description: The id of the member.
+                            maxLength: 253
+                          state:
+                            type: string
+                            description: One of leading, standing by, serving, not ready, drained and silent.
+                            maxLength: 63
+                          machine:
+                            type: string
+                            description: The node that runs its pod.
+                            maxLength: 253
+                          address:
+                            type: string
+                            description: Its pod's IP address, or else the address that it joined with.
+                            maxLength: 512
+                          createdAt:
+                            type: string
+                            format: date-time
+                            description: When its pod was created.
+                          shards:
+                            type: integer
+                            format: int32
+                            description: How many shards it owns.
+                            minimum: 0
+                          token:
+                            type: integer
+                            format: int64
+                            description: Its fencing token, if it is the leader.
+                            minimum: 0
+                    moreMembers:
+                      type: integer
+                      format: int32
+                      description: How many members are not in the roster.
+                      minimum: 0
+                    podsOut:
+                      type: array
+                      description: At most 50 labelled pods that are not members, the oldest first.
+                      maxItems: 50
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required: [name, reason, message]
+                        properties:
+                          name:
+                            type: string
+                            description: The name of the pod.
+                            maxLength: 253
+                          reason:
+                            type: string
+                            description: The reason, as one word for programs.
+                            maxLength: 63
+                          message:
+                            type: string
+                            description: The reason for people, and what to do.
+                            maxLength: 2048
+                    morePodsOut:
+                      type: integer
+                      format: int32
+                      description: How many such pods are not in the list.
+                      minimum: 0

@@ -234,8 +234,8 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         evidence.start();
         ReadinessReporter readiness = new ReadinessReporter(pods, mirror, nodes::get, http);
         readiness.start();
-        NamespaceSweep namespaces =
-                new NamespaceSweep(cluster, nodes::get, http, kubernetes, objects::namespace, events);
+        NamespaceSweep namespaces = new NamespaceSweep(
+                cluster, nodes::get, http, kubernetes, objects::namespace, events, mirror::namespacesUse);
         namespaces.start();
         return new Following(http, nodes, mirror, evidence, readiness, unlabelled, namespaces);
     }

@@ -1,6 +1,5 @@
 package io.groupmembership.operator.cluster;
 
-import io.groupmembership.protocol.Limits;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -21,6 +20,7 @@ import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.Ownership;
 import io.groupmembership.operator.node.NodeHttp;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -17,18 +17,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the nodes of a cluster which pods are ready to lead, if the nodes' information is out of date. This matters
+ * Tells the nodes of a cluster which pods are drained or ready to lead, if the nodes' information is out of date. This matters
  * only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
  *
- * <p>A sidecar with a check reports readiness itself, and its member may lead while it is not ready. So the member of
- * such a pod is drained instead. So is a terminating pod in a group with shards: its sidecar learns of the end only
- * after the application, and would inherit shards until then.
+ * <p>A sidecar with a check reports readiness itself. A terminating pod in a group with shards is drained too: its
+ * sidecar learns of the end only after the application, and would inherit shards until then.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
@@ -39,12 +41,12 @@ public final class ReadinessReporter implements AutoCloseable {
     private final ChangedPods changed;
 
     /**
-     * The checked pods that were seen with the annotation, until their drain is undone. A drain that somebody else has
-     * asked for must stay. Only the thread of {@link #changed} uses this.
+     * Whether the annotation has drained a pod's member, until that is undone. A drain that somebody else has
+     * asked for must stay. A pod is missing until it has been seen as a member.
      */
-    private final Set<UUID> drained = new HashSet<>();
+    private final Map<UUID, Boolean> drains = new ConcurrentHashMap<>();
 
-    /** The terminating pods that need no drain, so that each costs one read at most. Used like {@link #drained}. */
+    /** The terminating pods that need no drain, so that each costs one read at most. Only the thread of {@link #changed} uses this. */
     private final Set<UUID> withoutShards = new HashSet<>();
 
     /**
@@ -60,7 +62,7 @@ public final class ReadinessReporter implements AutoCloseable {
                 "gm-readiness-" + mirror.cluster(),
                 pods,
                 mirror,
-                pod -> pod.leadsWhenReady() || pod.drained() || pod.terminating(),
+                pod -> pod.leadsWhenReady() || pod.drained() || pod.terminating() || !drains.containsKey(pod.uid()),
                 this::check);
     }
 
@@ -75,7 +77,7 @@ public final class ReadinessReporter implements AutoCloseable {
             try {
                 Optional<PodInfo> pod = pods.byUid(uid);
                 if (pod.isEmpty()) {
-                    drained.remove(uid);
+                    drains.remove(uid);
                     withoutShards.remove(uid);
                     continue;
                 }
@@ -86,7 +88,7 @@ public final class ReadinessReporter implements AutoCloseable {
                     report(group, member, pod.get());
                 } else if (member != null && !member.isDrained() && !withoutShards.contains(uid)) {
                     if (hasShards(group, haveShards)) {
-                        tell(group, member, "drained", true);
+                        tell(group, member, Map.of("drained", true));
                     } else {
                         withoutShards.add(uid);
                     }
@@ -115,27 +117,37 @@ public final class ReadinessReporter implements AutoCloseable {
     }
 
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
-        if (!pod.lead().checked()) {
-            if (member.isReady() != pod.readyToLead()) {
-                tell(group, member, "ready", pod.readyToLead());
-            }
-        } else if (pod.drained()) {
-            drained.add(pod.uid());
-            if (!member.isDrained()) {
-                tell(group, member, "drained", true);
-            }
-        } else if (drained.contains(pod.uid())) {
-            tell(group, member, "drained", false);
-            drained.remove(pod.uid());
+        boolean checked = pod.lead().checked();
+        boolean ours = drains.computeIfAbsent(pod.uid(), _ -> !checked && wasDrainedByAnnotation(member, pod));
+        Map<String, Boolean> fields = new TreeMap<>();
+        if (!checked && member.isReady() != pod.readyToLead()) {
+            fields.put("ready", pod.readyToLead());
         }
+        if (pod.drained() ? !member.isDrained() : ours) {
+            fields.put("drained", pod.drained());
+        }
+        // also if the request gets no answer
+        drains.put(pod.uid(), ours || pod.drained());
+        if (!fields.isEmpty()) {
+            tell(group, member, fields);
+        }
+        drains.put(pod.uid(), pod.drained());
+    }
+
+    /** Whether an earlier operator did it: only the annotation makes a member not ready although its pod is. */
+    private static boolean wasDrainedByAnnotation(MirroredMember member, PodInfo pod) {
+        return member.isDrained() && !member.isReady() && (pod.ready() || !pod.leadsWhenReady());
     }
 
     /** The incarnation may have left in the meantime: then there is nothing to report. */
-    private void tell(GroupKey group, MirroredMember member, String field, boolean value)
+    private void tell(GroupKey group, MirroredMember member, Map<String, Boolean> fields)
             throws IOException, InterruptedException {
         String path = "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/"
                 + member.memberId() + "?incarnation=" + member.incarnation();
-        byte[] body = ("{\"" + field + "\":" + value + "}").getBytes(StandardCharsets.UTF_8);
+        byte[] body = fields.entrySet().stream()
+                .map(field -> "\"" + field.getKey() + "\":" + field.getValue())
+                .collect(Collectors.joining(",", "{", "}"))
+                .getBytes(StandardCharsets.UTF_8);
         int status = node.ask(new Request("POST", path, Map.of(), body), answer -> {
             boolean over = answer.status() == 404
                     || (answer.status() == 409 && !answer.code().equals("older-node"));
@@ -144,7 +156,7 @@ public final class ReadinessReporter implements AutoCloseable {
             }
             return answer.status();
         });
-        LOG.debug("{} {}: {}: {}, status {}", group, member.memberId(), field, value, status);
+        LOG.debug("{} {}: {}, status {}", group, member.memberId(), fields, status);
     }
 
     @Override

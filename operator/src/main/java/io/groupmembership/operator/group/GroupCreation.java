@@ -24,6 +24,9 @@ final class GroupCreation {
     /** A restore creates pods before custom resources. */
     static final Duration AFTER_RESTORE = Duration.ofMinutes(2);
 
+    /** How long a pod must be out before its group gets an object without any member. */
+    static final Duration AFTER_FIRST_POD = Duration.ofSeconds(30);
+
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
     private final PodDirectory pods;
@@ -38,15 +41,23 @@ final class GroupCreation {
         blockedUntil.put(group, now.plus(AFTER_DELETION));
     }
 
-    /** Returns {@code now} if the object may be created, and otherwise when to ask again. */
-    Instant earliest(GroupKey group, List<MirroredMember> members, Instant now) {
-        if (members.stream().allMatch(this::isLeaving)) {
-            return now.plus(LOOK_AGAIN);
-        }
-        Stream<Instant> restores = members.stream()
-                .flatMap(member -> pod(member).flatMap(PodInfo::restoredAt).stream())
+    /**
+     * Returns {@code now} if the object may be created, and otherwise when to ask again.
+     *
+     * @param awaited the pods that should be members
+     */
+    Instant earliest(GroupKey group, List<MirroredMember> members, List<PodInfo> awaited, Instant now) {
+        Instant needed = members.stream().allMatch(this::isLeaving)
+                ? awaited.stream()
+                        .map(pod -> pod.createdAt().plus(AFTER_FIRST_POD))
+                        .min(Comparator.naturalOrder())
+                        .orElse(now.plus(LOOK_AGAIN))
+                : now;
+        Stream<Instant> restores = Stream.concat(
+                        members.stream().flatMap(member -> pod(member).stream()), awaited.stream())
+                .flatMap(pod -> pod.restoredAt().stream())
                 .map(at -> at.plus(AFTER_RESTORE));
-        return Stream.concat(restores, Stream.of(now, blockedUntil.getOrDefault(group, now)))
+        return Stream.concat(restores, Stream.of(now, needed, blockedUntil.getOrDefault(group, now)))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

@@ -13,6 +13,9 @@ import java.util.Optional;
  * @param cluster the cluster of the mirror that decides
  * @param group as the nodes last reported it; {@link GroupSummary#NONE} if they don't know it, empty if they have not
  *     been read since the operator started
+ * @param token the fencing token of its leader
+ * @param roster its members and pods; empty unless the object belongs to this cluster
+ * @param awaited whether pods should join it in this cluster
  * @param reach whether the nodes can be read now
  * @param object the object of that name, if there is one
  * @param policy the policy at the nodes, and whether it is what the object requests
@@ -26,6 +29,9 @@ record GroupFacts(
         ClusterKey cluster,
         GroupKey key,
         Optional<GroupSummary> group,
+        Optional<Long> token,
+        Roster roster,
+        boolean awaited,
         Reach reach,
         Optional<GroupObject> object,
         NamespaceVerdict namespace,

@@ -2,6 +2,7 @@ package io.groupmembership.operator.group;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.group.GroupFacts.Reach;
 import io.groupmembership.operator.group.follow.ClusterFollower;
@@ -12,6 +13,7 @@ import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.api.Namespaces;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -32,7 +35,7 @@ import java.util.function.Supplier;
  * Mirrors the groups of one cluster into Kubernetes while it is open. Changes at the nodes and in Kubernetes mark the
  * affected objects, and a {@link WriteScheduler} checks and writes them. EndpointSlices come first, because traffic
  * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses,
- * events about removals, the labels of leaders' pods, and shards.
+ * events about leaders and removals, the labels of leaders' pods, shards, and who is silent.
  *
  * <p>Nothing is written before all objects are known. Nothing is concluded from the absence of a member before all
  * groups are known.
@@ -43,6 +46,8 @@ public final class GroupMirror implements AutoCloseable {
     private static final WorkQueue.Limits SHARDS = new WorkQueue.Limits(Duration.ofSeconds(2), 4);
     private static final WorkQueue.Limits STATUSES = new WorkQueue.Limits(Duration.ofSeconds(1), 8);
     private static final WorkQueue.Limits REMOVALS = new WorkQueue.Limits(Duration.ofSeconds(5), 4);
+    private static final WorkQueue.Limits LEADERS = new WorkQueue.Limits(Duration.ofSeconds(1), 4);
+    private static final WorkQueue.Limits SILENCES = new WorkQueue.Limits(Duration.ofSeconds(2), 1);
     private static final WorkQueue.Limits LABELS = new WorkQueue.Limits(Duration.ofMillis(200), 4);
     private static final int SLICE_TURNS_A_SECOND = 20;
     /** Most checks find the same leader as before, and write nothing. */
@@ -65,7 +70,10 @@ public final class GroupMirror implements AutoCloseable {
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> removals;
     private final WriteScheduler.Queue<GroupKey> labels;
+    private final WriteScheduler.Queue<GroupKey> leaderEvents;
     private final RemovalWork removalWork;
+    private final LeaderWork leaderWork;
+    private final Silences silences;
     private final List<Consumer<GroupKey>> viewListeners = new CopyOnWriteArrayList<>();
     private final ObjectChanges changes;
 
@@ -94,10 +102,12 @@ public final class GroupMirror implements AutoCloseable {
         this.metrics = new MirrorMetrics(meters, cluster.key());
         this.follower = new ClusterFollower(cluster.key().toString(), nodes, http, new Follow());
         this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::look);
-        this.api = new NodeApi(new AnyNode(http, nodes));
+        this.api = new NodeApi(new AnyNode(http, nodes, NodeApi.MAX_BYTES));
         this.policyWork = new PolicyWork(cluster, objects, api, metrics, this::statusChanged);
         ShardWork shardWork = new ShardWork(cluster, objects, api, this::statusChanged);
         this.removalWork = new RemovalWork(cluster, objects, api, events);
+        this.leaderWork = new LeaderWork(objects, api, events);
+        this.silences = new Silences(objects, api, this::statusChanged);
         this.sliceWork =
                 new SliceWork(cluster, objects, follower, new SliceWriter(kubernetes), metrics, this::statusChanged);
         this.statusWork = new StatusWork(
@@ -108,7 +118,9 @@ public final class GroupMirror implements AutoCloseable {
                 policyWork,
                 shardWork,
                 sliceWork,
+                silences,
                 new GroupWriter(kubernetes),
+                this::statusWritten,
                 metrics,
                 clock);
         WriteScheduler.Queue<ServiceKey> leaders = scheduler.queue(
@@ -119,11 +131,16 @@ public final class GroupMirror implements AutoCloseable {
         this.policies =
                 scheduler.queue("policy", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), POLICIES), policyWork);
         this.statuses = scheduler.queue("group", new WorkQueue<>(objects.groupWrites(), STATUSES), statusWork);
+        this.leaderEvents =
+                scheduler.queue("leader-event", new WorkQueue<>(objects.eventWrites(), LEADERS), leaderWork);
         this.removals = scheduler.queue("removal", new WorkQueue<>(objects.eventWrites(), REMOVALS), removalWork);
         LabelWork labelWork = new LabelWork(cluster.key(), objects, follower, kubernetes, metrics);
         this.labels = scheduler.queue("leader-label", new WorkQueue<>(objects.labelWrites(), LABELS), labelWork);
         WriteScheduler.Queue<GroupKey> shards =
                 scheduler.queue("shards", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), SHARDS), shardWork);
+        scheduler
+                .queue("silent", new WorkQueue<>(new WriteWindow(1), SILENCES), silences)
+                .changed(cluster.key());
         this.changes = new ObjectChanges(
                 cluster.key(),
                 objects,
@@ -161,6 +178,16 @@ public final class GroupMirror implements AutoCloseable {
         if (cluster.update(resource)) {
             refreshAll();
         }
+    }
+
+    /** Reports what the namespaces use: a limit that is reached explains why pods are out. */
+    public void namespacesUse(List<Namespaces.Usage> usage) {
+        Set<String> changed = cluster.update(usage);
+        objects.groups()
+                .all()
+                .map(GroupObject::key)
+                .filter(key -> changed.contains(key.namespace()))
+                .forEach(statuses::refresh);
     }
 
     /** How many groups have members, and how many members there are; empty until the nodes have been read. */
@@ -219,6 +246,7 @@ public final class GroupMirror implements AutoCloseable {
 
         @Override
         public void departed(GroupKey group, long view, List<Departure> departures) {
+            silences.departed(group, departures);
             if (removalWork.departed(group, view, departures)) {
                 removals.changed(group);
             }
@@ -232,6 +260,12 @@ public final class GroupMirror implements AutoCloseable {
 
     private void statusChanged(GroupKey key) {
         statuses.changed(key);
+    }
+
+    private void statusWritten(GroupObject before, GroupStatus status) {
+        if (leaderWork.written(before, status)) {
+            leaderEvents.changed(before.key());
+        }
     }
 
     // ---- on the scheduler's thread

@@ -1,8 +1,11 @@
 package io.groupmembership.operator.group;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.ClusterRef;
+import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
@@ -17,15 +20,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A {@code Group} object without the ids in its status. Their hash is enough to detect changes.
+ * A {@code Group} object without the lists of members and pods in its status. Their hash is enough to detect changes.
  *
  * @param generation increases with each change of the spec
  * @param createdAt RFC 3339 in UTC, so that sorting the texts sorts the times
  * @param autoCreated whether the operator created it
  * @param marked whether somebody has added a label, an annotation or an owner, as Helm does
  * @param hasOldLabel whether it has the label that older operators set, which keeps Helm from adopting it
- * @param status without ids
- * @param memberIdsHash the hash of the ids in the status
+ * @param status without those lists
+ * @param listsHash the hash of the lists
  */
 record GroupObject(
         String namespace,
@@ -40,7 +43,7 @@ record GroupObject(
         boolean hasOldLabel,
         GroupSpec spec,
         GroupStatus status,
-        int memberIdsHash)
+        int listsHash)
         implements SlimInformer.Info {
     static GroupObject of(Group group) {
         ObjectMeta metadata = group.getMetadata();
@@ -62,8 +65,8 @@ record GroupObject(
                                 .anyMatch(GroupObject::isMark),
                 autoCreated && ApiGroup.OPERATOR.equals(labels.get(ApiGroup.MANAGED_BY_LABEL)),
                 group.getSpec(),
-                status.toBuilder().memberIds(List.of()).build(),
-                status.memberIds().hashCode());
+                withoutLists(status),
+                hashOfLists(status));
     }
 
     /** A restore labels every object, and so says nothing about who wants it. */
@@ -107,7 +110,26 @@ record GroupObject(
         return Stream.concat(service().stream(), leaderService().stream());
     }
 
-    static int hashOf(List<String> memberIds) {
-        return memberIds.hashCode();
+    static GroupStatus withoutLists(GroupStatus status) {
+        CurrentGroup current = status.current();
+        return status.toBuilder()
+                .memberIds(List.of())
+                .current(current == null ? null : current.withoutLists())
+                .build();
+    }
+
+    /** Of the text, because the hashes of records collide if small numbers in neighbours change together. */
+    static int hashOfLists(GroupStatus status) {
+        return (status.memberIds() + " " + status.current()).hashCode();
+    }
+
+    ObjectReference reference() {
+        return new ObjectReferenceBuilder()
+                .withApiVersion(ApiGroup.API_VERSION)
+                .withKind("Group")
+                .withNamespace(namespace)
+                .withName(name)
+                .withUid(uid)
+                .build();
     }
 }

@@ -59,6 +59,7 @@ public final class GroupObjects implements AutoCloseable {
     private final InverseIndex<ServiceKey, GroupKey> groupsByService = new InverseIndex<>();
     private final InverseIndex<ServiceKey, String> slicesByService = new InverseIndex<>();
     private final InverseIndex<GroupKey, UUID> labelledPods = new InverseIndex<>();
+    private final InverseIndex<GroupKey, UUID> podsByGroup = new InverseIndex<>();
     /** Clusters with members in a group whose object belongs to another cluster. */
     private final InverseIndex<GroupKey, ClusterKey> alsoIn = new InverseIndex<>();
 
@@ -128,16 +129,27 @@ public final class GroupObjects implements AutoCloseable {
     }
 
     private void indexPod(Optional<PodInfo> before, Optional<PodInfo> after) {
-        Optional<PodInfo> labelled = after.filter(pod -> pod.lead().isLabelled());
-        labelled.ifPresent(pod -> labelledPods.set(groupOf(pod), pod.uid(), true));
-        before.filter(pod -> labelled.filter(now ->
+        index(podsByGroup, before, after);
+        index(labelledPods, before, after.filter(pod -> pod.lead().isLabelled()));
+    }
+
+    private static void index(InverseIndex<GroupKey, UUID> index, Optional<PodInfo> before, Optional<PodInfo> after) {
+        after.ifPresent(pod -> index.set(groupOf(pod), pod.uid(), true));
+        before.filter(pod -> after.filter(now ->
                                 now.uid().equals(pod.uid()) && now.group().equals(pod.group()))
                         .isEmpty())
-                .ifPresent(pod -> labelledPods.set(groupOf(pod), pod.uid(), false));
+                .ifPresent(pod -> index.set(groupOf(pod), pod.uid(), false));
     }
 
     static GroupKey groupOf(PodInfo pod) {
         return new GroupKey(pod.namespace(), pod.group());
+    }
+
+    /** The pods with a group's label. */
+    List<PodInfo> podsOf(GroupKey group) {
+        return podsByGroup.of(group).stream()
+                .flatMap(uid -> pods.byUid(uid).stream())
+                .toList();
     }
 
     /** The pods of a group that have the leader's label. */

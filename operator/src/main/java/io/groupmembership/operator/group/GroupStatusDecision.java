@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Decides what to do with a group's object.
  *
  * <ul>
- *   <li>A group with members but no object gets one with an empty spec, if the namespace allows it and {@link
+ *   <li>A group with members or pods but no object gets one with an empty spec, if the namespace allows it and {@link
  *       GroupCreation} agrees.
- *   <li>The object belongs to the cluster in its spec. Without one, the first cluster with members claims it in the
+ *   <li>The object belongs to the cluster in its spec. Without one, the first cluster with members or pods claims it in the
  *       status, and passes it on once only another cluster has members. Groups of other clusters with the same name are
  *       not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
- *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is, and
- *       Synced becomes false.
- *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY}, or
+ *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is,
+ *       but Synced becomes false, and {@link GroupHealth} claims nothing.
+ *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY} if it has no pods, or
  *       if its cluster does not allow the namespace.
  * </ul>
  */
@@ -73,14 +73,15 @@ sealed interface GroupStatusDecision {
     static GroupStatusDecision of(GroupFacts facts) {
         boolean inhabited = facts.group().filter(group -> group.members() > 0).isPresent();
         if (facts.object().isEmpty()) {
-            return inhabited ? creation(facts) : Nothing.AT_ALL;
+            boolean wanted = inhabited || (facts.awaited() && facts.namespace() == NamespaceVerdict.ALLOWED);
+            return wanted ? creation(facts) : Nothing.AT_ALL;
         }
         GroupObject object = facts.object().get();
         if (object.beingDeleted()) {
             return Nothing.AT_ALL;
         }
         if (object.cluster().isEmpty()) {
-            return inhabited && facts.namespace() == NamespaceVerdict.ALLOWED
+            return (inhabited || facts.awaited()) && facts.namespace() == NamespaceVerdict.ALLOWED
                     ? new Claim(object, facts.cluster())
                     : Nothing.AT_ALL;
         }
@@ -119,12 +120,13 @@ sealed interface GroupStatusDecision {
             return Nothing.AT_ALL;
         }
         GroupStatus status = status(facts, object);
-        boolean same = status.toBuilder().memberIds(List.of()).build().equals(object.status())
-                && (unread || GroupObject.hashOf(status.memberIds()) == object.memberIdsHash());
+        boolean same = GroupObject.withoutLists(status).equals(object.status())
+                && (unread || GroupObject.hashOfLists(status) == object.listsHash());
         Instant emptySince = object.status().changedAt();
         boolean expires = facts.group().filter(group -> group.members() == 0).isPresent()
                 && facts.reach() == Reach.CONNECTED
                 && object.isNobodys()
+                && !facts.awaited()
                 && emptySince != null
                 && same;
         if (!expires || emptySince == null) {
@@ -144,12 +146,14 @@ sealed interface GroupStatusDecision {
                 .ifPresent(group -> status.view(group.view())
                         .members(group.members())
                         .leader(group.leader().orElse(null))
+                        .leaderToken(facts.token().orElse(null))
                         .memberIds(group.firstIds())
                         .changedAt(changedAt(object, group, facts.now())));
-        if (!awaitsShards(facts, object)) {
-            status.shards(facts.shards().flatMap(ShardsSeen::status).orElse(null));
-        }
-        return status.build();
+        status.shards(
+                object.spec().shards() == null
+                        ? null
+                        : facts.shards().flatMap(ShardsSeen::status).orElse(before.shards()));
+        return GroupHealth.addTo(status.build(), facts);
     }
 
     /** Meanwhile the status says what it said before. */

@@ -3,12 +3,26 @@ package io.groupmembership.operator.group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.pod.PodAbsence;
+import io.groupmembership.protocol.NamespaceLimit;
+import io.groupmembership.protocol.api.Namespaces;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The last known state of the mirrored cluster. */
 final class MirroredCluster {
     private final ClusterKey key;
     private volatile GroupMembershipCluster resource;
+
+    /** Only the namespaces that have reached their limit of members or groups. */
+    private volatile Map<String, Map<NamespaceLimit, Long>> reached = Map.of();
 
     MirroredCluster(GroupMembershipCluster resource) {
         this.key = ClusterKey.of(resource);
@@ -25,6 +39,41 @@ final class MirroredCluster {
 
     GroupMembershipClusterSpec spec() {
         return resource.getSpec();
+    }
+
+    /** Stores what the namespaces use; returns those that have reached a limit, or no longer have. */
+    Set<String> update(List<Namespaces.Usage> namespaces) {
+        Map<String, Map<NamespaceLimit, Long>> now = new HashMap<>();
+        for (Namespaces.Usage usage : namespaces) {
+            for (NamespaceLimit limit : List.of(NamespaceLimit.MEMBERS, NamespaceLimit.GROUPS)) {
+                Long most = usage.limits().get(limit.word());
+                if (most != null && usage.used().getOrDefault(limit.word(), 0L) >= most) {
+                    now.computeIfAbsent(usage.namespace(), _ -> new EnumMap<>(NamespaceLimit.class))
+                            .put(limit, most);
+                }
+            }
+        }
+        Map<String, Map<NamespaceLimit, Long>> before = reached;
+        reached = now;
+        return Stream.concat(before.keySet().stream(), now.keySet().stream())
+                .filter(name -> !Objects.equals(before.get(name), now.get(name)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Why the nodes refuse another member in a group that has so many. */
+    Optional<PodAbsence> refusalOfMembers(GroupObject group, int members) {
+        Integer most = group.spec().maxMembers();
+        if (most != null && members >= most) {
+            return Optional.of(new PodAbsence("GroupFull", "the group is full: raise its spec.maxMembers of " + most));
+        }
+        return reached.getOrDefault(group.namespace(), Map.of()).entrySet().stream()
+                .filter(limit -> limit.getKey() == NamespaceLimit.MEMBERS || members == 0)
+                .findFirst()
+                .map(limit -> new PodAbsence(
+                        "NamespaceFull",
+                        "the namespace has reached its limit of "
+                                + limit.getKey().word() + ", " + limit.getValue() + ": ask the owner of cluster " + key
+                                + " to raise it"));
     }
 
     /** Stores a newer state; returns whether the change affects groups. */

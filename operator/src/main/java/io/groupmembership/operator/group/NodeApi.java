@@ -6,22 +6,29 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.api.Leaders;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.protocol.api.SilentMembers;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** Reads and sets policies and shards at the nodes, and asks why memberships ended. */
+/** Reads and sets policies and shards at the nodes, and asks who is silent, and why memberships and terms ended. */
 final class NodeApi {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .build();
+
+    /** Enough for the owners of the shards of a group of 100,000 members. */
+    static final int MAX_BYTES = 16 * 1024 * 1024;
 
     /** The result of a request. */
     sealed interface Answer {
@@ -49,6 +56,17 @@ final class NodeApi {
     /** A refusal or the failure to reach a node is an exception with a message for people. */
     ShardTable shards(GroupKey group) throws InterruptedException, IOException {
         return JSON.readValue(accepted(summary(group)), ShardTable.class);
+    }
+
+    /** How many shards each owner has, by incarnation; empty if that can't be read. */
+    Optional<Map<Long, Integer>> ownedShards(GroupKey group) throws InterruptedException {
+        return find(path(group) + "/shards", ShardTable.class)
+                .map(ShardTable::owners)
+                .map(owners -> owners.stream()
+                        .filter(owner -> !owner.shards().isEmpty())
+                        .collect(Collectors.toUnmodifiableMap(
+                                ShardTable.ShardOwner::incarnation,
+                                owner -> owner.shards().size())));
     }
 
     /** A node that is too old for shards says no. */
@@ -84,9 +102,25 @@ final class NodeApi {
 
     /** The last removal under this id; empty if the nodes have no record, or can't be reached. */
     Optional<Removal> removal(GroupKey group, String memberId) throws InterruptedException {
+        return find(path(group) + "/removals/" + memberId, Removal.class);
+    }
+
+    /** Empty if the nodes keep no such record, or can't be reached. */
+    Optional<Leaders> leaders(GroupKey group) throws InterruptedException {
+        return find(path(group) + "/leaders", Leaders.class).filter(Leaders::recorded);
+    }
+
+    /** None if the nodes can't be reached. */
+    List<SilentMembers.Silent> silent() throws InterruptedException {
+        return find("/v1/silent", SilentMembers.class)
+                .map(SilentMembers::members)
+                .orElse(List.of());
+    }
+
+    private <T> Optional<T> find(String path, Class<T> type) throws InterruptedException {
         try {
-            return node.ask(Request.get(path(group) + "/removals/" + memberId), response -> switch (response.status()) {
-                case 200 -> Optional.of(JSON.readValue(response.body(), Removal.class));
+            return node.ask(Request.get(path), response -> switch (response.status()) {
+                case 200 -> Optional.of(JSON.readValue(response.body(), type));
                 case 404 -> Optional.empty();
                 default -> throw new IOException(detail(response));
             });

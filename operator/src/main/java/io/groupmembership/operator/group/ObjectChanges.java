@@ -135,6 +135,13 @@ final class ObjectChanges implements AutoCloseable {
 
     private void podChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
         labelWork.podChanged(before, after).forEach(labels::changed);
+        Stream.concat(before.stream(), after.stream())
+                .filter(pod -> pod.cluster().equals(Optional.of(cluster))
+                        || objects.group(GroupObjects.groupOf(pod))
+                                .filter(this::isOwn)
+                                .isPresent())
+                .map(GroupObjects::groupOf)
+                .forEach(statuses::changed);
         if (before.isPresent() && after.isPresent() && !WantedEndpoints.differ(before.get(), after.get())) {
             return;
         }
@@ -169,7 +176,10 @@ final class ObjectChanges implements AutoCloseable {
             }
             object.services().forEach(slices::refresh);
         });
-        objects.pods().all().map(GroupObjects::groupOf).distinct().filter(which).forEach(labels::refresh);
+        objects.pods().all().map(GroupObjects::groupOf).distinct().filter(which).forEach(key -> {
+            labels.refresh(key);
+            statuses.refresh(key);
+        });
         objects.slices().all().map(GroupObjects::service).forEach(slices::refresh);
     }
 }

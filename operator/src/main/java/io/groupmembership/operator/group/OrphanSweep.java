@@ -3,6 +3,7 @@ package io.groupmembership.operator.group;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.pod.PodInfo;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,10 @@ public final class OrphanSweep {
         Set<ClusterKey> existing = known.get();
         int writes = 0;
         for (GroupObject object : objects.groups().all().toList()) {
-            OrphanDecision decision = OrphanDecision.of(object, existing, clock.instant());
+            long pods = objects.podsOf(object.key()).stream()
+                    .filter(PodInfo::isWanted)
+                    .count();
+            OrphanDecision decision = OrphanDecision.of(object, pods, existing, clock.instant());
             if (decision instanceof OrphanDecision.Nothing) {
                 continue;
             }
@@ -85,7 +89,7 @@ public final class OrphanSweep {
                 carryOut(() -> groups.delete(object), object.key().toString());
             case OrphanDecision.Tell(GroupObject object, var status) ->
                 carryOut(
-                        () -> groups.applyStatus(object, status, false).ifPresent(objects.groups()::wrote),
+                        () -> groups.applyStatus(object, status, true).ifPresent(objects.groups()::wrote),
                         object.key().toString());
             case OrphanDecision.Nothing() -> true;
         };

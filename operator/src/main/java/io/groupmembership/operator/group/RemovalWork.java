@@ -1,8 +1,5 @@
 package io.groupmembership.operator.group;
 
-import io.fabric8.kubernetes.api.model.ObjectReference;
-import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
-import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.group.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.WriteScheduler.Turn;
@@ -59,7 +56,7 @@ final class RemovalWork implements WriteScheduler.Work<GroupKey> {
         RemovalNews news = untold.remove(group.key());
         if (news != null) {
             RemovalMessage message = RemovalMessage.of(news, evidence(group.key(), news.first()));
-            events.write(reference(group), message.type(), "Remove", message.reason(), message.text());
+            events.write(group.reference(), message.type(), "Remove", message.reason(), message.text());
         }
         return Outcome.DONE;
     }
@@ -73,15 +70,5 @@ final class RemovalWork implements WriteScheduler.Work<GroupKey> {
                     .ifPresent(removal -> evidence.put(departure, removal));
         }
         return evidence;
-    }
-
-    private static ObjectReference reference(GroupObject group) {
-        return new ObjectReferenceBuilder()
-                .withApiVersion(ApiGroup.API_VERSION)
-                .withKind("Group")
-                .withNamespace(group.namespace())
-                .withName(group.name())
-                .withUid(group.uid())
-                .build();
     }
 }

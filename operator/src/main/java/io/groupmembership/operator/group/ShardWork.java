@@ -7,6 +7,8 @@ import io.groupmembership.operator.group.WriteScheduler.Turn;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.protocol.api.ShardTable;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +26,16 @@ final class ShardWork implements WriteScheduler.Work<GroupKey> {
     private final NodeApi nodes;
     private final Consumer<GroupKey> statusChanged;
     private final ConcurrentMap<GroupKey, ShardsSeen> seen = new ConcurrentHashMap<>();
+    private final ConcurrentMap<GroupKey, Owners> owners = new ConcurrentHashMap<>();
+
+    /** The owners take far more bytes than the summary, so they are read only if that has changed, or they are old. */
+    private record Owners(ShardTable summary, long readNanos, Optional<Map<Long, Integer>> owned) {
+        static final Duration LIFE = Duration.ofSeconds(10);
+
+        boolean holdFor(ShardTable now) {
+            return summary.equals(now) && System.nanoTime() - readNanos < LIFE.toNanos();
+        }
+    }
 
     ShardWork(MirroredCluster cluster, GroupObjects objects, NodeApi nodes, Consumer<GroupKey> statusChanged) {
         this.cluster = cluster;
@@ -47,6 +59,7 @@ final class ShardWork implements WriteScheduler.Work<GroupKey> {
                 .map(object -> object.spec().shards());
         if (spec.isEmpty()) {
             seen.remove(key);
+            owners.remove(key);
             return Turn.Nothing.AT_ALL;
         }
         return new Turn.Write(() -> {
@@ -65,7 +78,12 @@ final class ShardWork implements WriteScheduler.Work<GroupKey> {
                 nodes.putShards(key, wanted);
                 table = nodes.shards(key);
             }
-            return ShardsSeen.of(wanted, table);
+            Owners known = owners.get(key);
+            if (known == null || !known.holdFor(table)) {
+                known = new Owners(table, System.nanoTime(), nodes.ownedShards(key));
+                owners.put(key, known);
+            }
+            return ShardsSeen.of(wanted, table, known.owned());
         } catch (IOException e) {
             return ShardsSeen.failed(wanted, String.valueOf(e.getMessage()));
         }

@@ -5,6 +5,7 @@ import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.crds.ShardsStatus;
 import io.groupmembership.protocol.api.ShardTable;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,9 +13,10 @@ import java.util.Optional;
  *
  * @param wanted the count in the group's object
  * @param status empty if they did not say
+ * @param owned how many shards each owner has, by incarnation; empty if they did not say
  */
-record ShardsSeen(int wanted, Optional<ShardsStatus> status, Finding finding) {
-    static ShardsSeen of(int wanted, ShardTable table) {
+record ShardsSeen(int wanted, Optional<ShardsStatus> status, Optional<Map<Long, Integer>> owned, Finding finding) {
+    static ShardsSeen of(int wanted, ShardTable table, Optional<Map<Long, Integer>> owned) {
         ShardTable.ShardProblem problem = table.problem();
         return new ShardsSeen(
                 wanted,
@@ -26,6 +28,7 @@ record ShardsSeen(int wanted, Optional<ShardsStatus> status, Finding finding) {
                         table.least(),
                         table.most(),
                         table.owned() + "/" + table.count())),
+                owned,
                 problem == null
                         ? new Finding(GroupStatus.SHARDS_OWNED, Status.TRUE, "AllOwned", "every shard has an owner")
                         : new Finding(GroupStatus.SHARDS_OWNED, Status.FALSE, problem.reason(), problem.detail()));
@@ -33,6 +36,9 @@ record ShardsSeen(int wanted, Optional<ShardsStatus> status, Finding finding) {
 
     static ShardsSeen failed(int wanted, String why) {
         return new ShardsSeen(
-                wanted, Optional.empty(), new Finding(GroupStatus.SHARDS_OWNED, Status.UNKNOWN, "NotApplied", why));
+                wanted,
+                Optional.empty(),
+                Optional.empty(),
+                new Finding(GroupStatus.SHARDS_OWNED, Status.UNKNOWN, "NotApplied", why));
     }
 }

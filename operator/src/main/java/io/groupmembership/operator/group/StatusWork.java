@@ -8,7 +8,11 @@ import io.groupmembership.operator.group.WriteScheduler.Turn;
 import io.groupmembership.operator.group.follow.ClusterFollower;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
+import io.groupmembership.operator.group.follow.MirroredGroups;
+import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.pod.PodAbsence;
+import io.groupmembership.operator.pod.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -30,7 +35,9 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
     private final PolicyWork policies;
     private final ShardWork shards;
     private final SliceWork slices;
+    private final Silences silences;
     private final GroupWriter writer;
+    private final BiConsumer<GroupObject, GroupStatus> written;
     private final GroupCreation creation;
     private final MirrorMetrics metrics;
     private final InstantSource clock;
@@ -45,7 +52,9 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
             PolicyWork policies,
             ShardWork shards,
             SliceWork slices,
+            Silences silences,
             GroupWriter writer,
+            BiConsumer<GroupObject, GroupStatus> written,
             MirrorMetrics metrics,
             InstantSource clock) {
         this.cluster = cluster;
@@ -55,7 +64,9 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         this.policies = policies;
         this.shards = shards;
         this.slices = slices;
+        this.silences = silences;
         this.writer = writer;
+        this.written = written;
         this.creation = new GroupCreation(objects.pods());
         this.metrics = metrics;
         this.clock = clock;
@@ -92,13 +103,26 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
 
     private GroupFacts facts(GroupKey key, Instant now) {
         Optional<GroupObject> object = objects.group(key);
-        Optional<GroupSummary> group = follower.read(groups -> groups.isComplete()
-                ? Optional.of(groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE))
-                : Optional.empty());
+        List<PodInfo> pods = objects.podsOf(key);
+        List<PodInfo> awaited = pods.stream()
+                .filter(pod -> pod.isWanted() && pod.cluster().equals(Optional.of(cluster.key())))
+                .toList();
+        Optional<GroupObject> own = object.filter(named -> named.cluster().equals(Optional.of(cluster.key())));
+        // in one reading, so that the figures agree with the list
+        Seen seen = follower.read(groups -> new Seen(
+                groups.isComplete()
+                        ? Optional.of(
+                                groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE))
+                        : Optional.empty(),
+                groups.leader(key).map(MirroredMember::leadOrder),
+                own.map(named -> roster(named, groups, pods)).orElse(Roster.EMPTY)));
         return new GroupFacts(
                 cluster.key(),
                 key,
-                group,
+                seen.group(),
+                seen.token(),
+                seen.roster(),
+                !awaited.isEmpty(),
                 reach.get(),
                 object,
                 objects.verdict(key.namespace(), cluster.resource()),
@@ -107,8 +131,22 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 object.flatMap(named -> named.leaderService().map(service -> slices.binding(named, service))),
                 object.flatMap(shards::seen),
                 List.copyOf(objects.alsoIn(key)),
-                object.isPresent() ? now : creation.earliest(key, follower.read(groups -> groups.members(key)), now),
+                object.isPresent()
+                        ? now
+                        : creation.earliest(key, follower.read(groups -> groups.members(key)), awaited, now),
                 now);
+    }
+
+    private record Seen(Optional<GroupSummary> group, Optional<Long> token, Roster roster) {}
+
+    private Roster roster(GroupObject object, MirroredGroups groups, List<PodInfo> pods) {
+        GroupKey key = object.key();
+        Roster.Builder roster = new Roster.Builder(
+                pods, groups.leader(key), silences.of(key), shards.seen(object).flatMap(ShardsSeen::owned));
+        groups.forEachMember(key, roster::add);
+        Optional<PodAbsence> refusal = cluster.refusalOfMembers(
+                object, groups.summary(key, 0).orElse(GroupSummary.NONE).members());
+        return roster.build(pod -> PodAbsence.of(pod, cluster.key(), silences.wasRemoved(pod), refusal));
     }
 
     private void remember(GroupKey key, GroupStatusDecision decision) {
@@ -151,6 +189,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
     private Outcome write(GroupObject object, GroupStatus status, boolean idsAreKnown) {
         metrics.counted("group-status", () -> writer.applyStatus(object, status, idsAreKnown))
                 .ifPresent(objects.groups()::wrote);
+        written.accept(object, status);
         return Outcome.DONE;
     }
 

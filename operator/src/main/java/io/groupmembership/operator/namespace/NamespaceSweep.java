@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,6 +43,7 @@ public final class NamespaceSweep implements AutoCloseable {
     private final KubernetesClient kubernetes;
     private final Function<String, Optional<PodNamespace>> cached;
     private final EventWriter events;
+    private final Consumer<List<Namespaces.Usage>> usage;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("gm-namespaces").factory());
 
@@ -52,14 +54,19 @@ public final class NamespaceSweep implements AutoCloseable {
     /** @param wanted the limits that {@code limits} is about */
     private record Outcome(NamespaceLimits wanted, Finding limits, Finding strayData) {}
 
-    /** @param cached a namespace, if an informer has it */
+    /**
+     * @param cached a namespace, if an informer has it
+     * @param usage gets what the namespaces use, at each sweep
+     */
     public NamespaceSweep(
             GroupMembershipCluster cluster,
             Supplier<List<URI>> nodes,
             HttpClient http,
             KubernetesClient kubernetes,
             Function<String, Optional<PodNamespace>> cached,
-            EventWriter events) {
+            EventWriter events,
+            Consumer<List<Namespaces.Usage>> usage) {
+        this.usage = usage;
         this.cluster = cluster;
         this.nodes = new NamespaceApi(new AnyNode(http, nodes, NamespaceApi.MAX_BYTES));
         this.kubernetes = kubernetes;
@@ -134,7 +141,9 @@ public final class NamespaceSweep implements AutoCloseable {
 
     private StrayData strayData(GroupMembershipCluster now) throws IOException, InterruptedException {
         StrayData stray = new StrayData(new TreeSet<>(), new TreeSet<>());
-        for (Namespaces.Usage data : nodes.namespaces()) {
+        List<Namespaces.Usage> all = nodes.namespaces();
+        usage.accept(all);
+        for (Namespaces.Usage data : all) {
             String name = data.namespace();
             // blank groups take no room, and the nodes drop them by themselves
             boolean takesRoom = data.used().values().stream().anyMatch(used -> used > 0);

@@ -3,7 +3,6 @@ package io.groupmembership.operator.pod;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.injection.WaitingMessage;
-import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import java.time.Duration;
@@ -52,7 +51,7 @@ public final class NonMemberEvents {
     }
 
     private void write(PodInfo pod, EventWriter.Type ofWait) {
-        Optional<String> relabelled = relabelled(pod);
+        Optional<String> relabelled = PodAbsence.relabelled(pod).map(PodAbsence::message);
         events.write(
                 EventWriter.pod(pod.namespace(), pod.name(), pod.uid().toString()),
                 relabelled.isPresent() ? EventWriter.Type.WARNING : ofWait,
@@ -61,19 +60,11 @@ public final class NonMemberEvents {
                 "The pod is not a member of group " + pod.group() + ": " + relabelled.orElseGet(() -> why(pod)));
     }
 
-    private static Optional<String> relabelled(PodInfo pod) {
-        return pod.wayIn() instanceof WayIn.Sidecar(String group, boolean _, boolean _) && !group.equals(pod.group())
-                ? Optional.of("its label was changed, but its sidecar can join only group " + group
-                        + ". Change the label back, or create the pod again")
-                : Optional.empty();
-    }
-
     /** Whether its sidecar runs, and so would join if it could. */
     private static boolean hasAgent(PodInfo pod) {
         return pod.injected()
                 && pod.waiting().isEmpty()
-                && !pod.terminating()
-                && !pod.hasEnded()
+                && pod.isWanted()
                 && pod.containers().stream()
                         .anyMatch(one -> one.sidecar()
                                 && one.name().equals(WaitingMessage.SIDECAR)

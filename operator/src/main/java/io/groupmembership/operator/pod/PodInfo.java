@@ -30,6 +30,7 @@ import java.util.UUID;
  * @param drained whether it should get no more work
  * @param lead what depends on whether it leads
  * @param waiting what it waits for, if its sidecar has not joined yet
+ * @param createdAt by the clock of the API server
  * @param restoredAt when it was restored from a backup, if it was
  */
 public record PodInfo(
@@ -54,6 +55,7 @@ public record PodInfo(
         boolean drained,
         LeadInfo lead,
         Optional<WaitingPod> waiting,
+        Instant createdAt,
         Optional<Instant> restoredAt)
         implements SlimInformer.Info {
     /**
@@ -78,6 +80,11 @@ public record PodInfo(
     /** Whether none of its containers will run again. */
     public boolean hasEnded() {
         return phase.equals("Succeeded") || phase.equals("Failed");
+    }
+
+    /** Whether it should be a member. */
+    public boolean isWanted() {
+        return !terminating && !hasEnded();
     }
 
     /** Whether it may lead its group now, and should get work. */

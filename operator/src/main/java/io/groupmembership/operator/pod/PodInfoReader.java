@@ -14,6 +14,7 @@ import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo.LeadInfo;
 import io.groupmembership.protocol.PodRun;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ final class PodInfoReader {
                 "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)),
                 lead(pod),
                 WaitingPod.of(pod),
+                metadata.getCreationTimestamp() == null
+                        ? Instant.EPOCH
+                        : Instant.parse(metadata.getCreationTimestamp()),
                 MemberPod.restoredAt(pod));
     }
 

@@ -18,6 +18,7 @@ import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodList;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,6 +183,7 @@ class DeletedClustersTest {
                 false,
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
+                Instant.EPOCH,
                 Optional.empty());
     }
 

@@ -9,6 +9,7 @@ import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,7 @@ class EvidenceDecisionTest {
                 false,
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
+                Instant.EPOCH,
                 Optional.empty());
     }
 

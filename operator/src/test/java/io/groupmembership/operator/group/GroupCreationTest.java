@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodList;
 import java.time.Instant;
 import java.util.List;
@@ -25,27 +26,37 @@ final class GroupCreationTest {
     @Test
     void aDeletedObjectDoesNotComeBackAtOnce() {
         GroupCreation creation = withPod("labels: {}");
-        assertThat(creation.earliest(ORDERS, POD, NOW)).isEqualTo(NOW);
+        assertThat(creation.earliest(ORDERS, POD, List.of(), NOW)).isEqualTo(NOW);
 
         creation.deleted(ORDERS, NOW);
-        assertThat(creation.earliest(ORDERS, POD, NOW)).isEqualTo(NOW.plus(GroupCreation.AFTER_DELETION));
+        assertThat(creation.earliest(ORDERS, POD, List.of(), NOW)).isEqualTo(NOW.plus(GroupCreation.AFTER_DELETION));
     }
 
     @Test
     void podsThatAreDeletedOrGoneGetNoObjectButAPlainProcessDoes() {
         GroupCreation withoutPods = new GroupCreation(PodList.of());
 
-        assertThat(withPod("deletionTimestamp: '" + NOW + "'").earliest(ORDERS, POD, NOW))
+        assertThat(withPod("deletionTimestamp: '" + NOW + "'").earliest(ORDERS, POD, List.of(), NOW))
                 .isAfter(NOW);
-        assertThat(withoutPods.earliest(ORDERS, POD, NOW)).isAfter(NOW);
-        assertThat(withoutPods.earliest(ORDERS, List.of(new MirroredMember("vm", 1, Optional.empty())), NOW))
+        assertThat(withoutPods.earliest(ORDERS, POD, List.of(), NOW)).isAfter(NOW);
+        assertThat(withoutPods.earliest(ORDERS, List.of(new MirroredMember("vm", 1, Optional.empty())), List.of(), NOW))
                 .isEqualTo(NOW);
+    }
+
+    @Test
+    void aPodThatHasNotJoinedLeavesTimeForTheChartsOwnGroup() {
+        PodDirectory pods =
+                PodList.of("metadata: {namespace: shop, name: a, uid: " + UID + ", creationTimestamp: '" + NOW + "'}");
+
+        assertThat(new GroupCreation(pods)
+                        .earliest(ORDERS, List.of(), pods.all().toList(), NOW))
+                .isEqualTo(NOW.plus(GroupCreation.AFTER_FIRST_POD));
     }
 
     @Test
     void aRestoredPodWaitsForTheRestoreOfItsGroup() {
         GroupCreation creation = withPod("labels: {velero.io/restore-name: r}, creationTimestamp: '" + NOW + "'");
 
-        assertThat(creation.earliest(ORDERS, POD, NOW)).isEqualTo(NOW.plus(GroupCreation.AFTER_RESTORE));
+        assertThat(creation.earliest(ORDERS, POD, List.of(), NOW)).isEqualTo(NOW.plus(GroupCreation.AFTER_RESTORE));
     }
 }

@@ -366,9 +366,42 @@ final class GroupMirrorTest {
                         .endMetadata()
                         .build());
 
-        awaitAmendment("b {\"ready\":false}");
+        awaitAmendment("b {\"drained\":true,\"ready\":false}");
         assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("a "));
         assertThat(node.shardReads()).isOne();
+    }
+
+    @Test
+    void aDrainByTheAnnotationIsUndoneAlsoByALaterOperatorButAnotherDrainStays() {
+        readiness.close();
+        joins("by-hand");
+        joins("annotated");
+        amended("by-hand", 1, "\"drained\":true,\"ready\":true");
+        amended("annotated", 2, "\"drained\":true,\"ready\":false");
+        joins("last");
+        awaitEndpoints("first", "last");
+
+        readiness = new ReadinessReporter(pods, mirror, () -> List.of(node.url()), http);
+        readiness.start();
+
+        awaitAmendment("annotated {\"drained\":false,\"ready\":true}");
+        edit(
+                "last",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .addToAnnotations(MemberPod.DRAIN_ANNOTATION, "true")
+                        .endMetadata()
+                        .build());
+        awaitAmendment("last {\"drained\":true,\"ready\":false}");
+        assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("by-hand"));
+    }
+
+    private void amended(String member, long incarnation, String fields) {
+        view++;
+        node.send("id: " + (view + 1) + "\nevent: view\ndata: {\"namespace\":\"shop\",\"group\":\"orders\",\"view\":"
+                + view
+                + ",\"amended\":[{\"memberId\":\"" + member + "\",\"incarnation\":" + incarnation + ",\"leadOrder\":0,"
+                + fields + "}]}\n\n");
     }
 
     @Test

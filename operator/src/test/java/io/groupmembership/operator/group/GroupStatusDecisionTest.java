@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.ClusterRef;
 import io.groupmembership.crds.Conditions;
+import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
@@ -22,6 +23,7 @@ import io.groupmembership.operator.group.GroupStatusDecision.PatchStatus;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.protocol.api.MemberState;
 import io.groupmembership.protocol.api.Policy;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +46,8 @@ final class GroupStatusDecisionTest {
 
     private static final class Facts {
         private Optional<GroupSummary> group = Optional.of(TWO);
+        private Roster roster = Roster.EMPTY;
+        private boolean awaited;
         private Reach reach = Reach.CONNECTED;
         private Optional<GroupObject> object = Optional.empty();
         private NamespaceVerdict namespace = NamespaceVerdict.ALLOWED;
@@ -59,6 +63,9 @@ final class GroupStatusDecisionTest {
                     CLUSTER,
                     KEY,
                     group,
+                    group.flatMap(GroupSummary::leader).map(_ -> 17L),
+                    roster,
+                    awaited,
                     reach,
                     object,
                     namespace,
@@ -110,7 +117,76 @@ final class GroupStatusDecisionTest {
         return condition.getStatus() + " " + condition.getReason();
     }
 
+    // ---- the state
+
+    private String state() {
+        GroupStatus status = facts.patched();
+        return status.pods() + " " + status.state() + ": " + status.message();
+    }
+
+    @Test
+    void theStateNamesWhatIsWrong() {
+        facts.object = of(CLUSTER, false);
+        facts.roster = new Roster(List.of(), Map.of(MemberState.LEADING, 1), 2, 0, List.of());
+        assertThat(state()).isEqualTo("2/2 Healthy: members: 1 leading");
+        facts.roster = new Roster(List.of(), Map.of(MemberState.DRAINED, 1), 3, 1, List.of());
+        assertThat(state()).isEqualTo("2/3 Degraded: 1 pod is out; members: 1 drained");
+        facts.group = Optional.of(new GroupSummary(7, 2, List.of("a", "b"), Optional.empty()));
+        assertThat(state()).startsWith("2/3 NoLeader: no member may lead");
+        facts.group = Optional.of(EMPTIED);
+        facts.roster = new Roster(List.of(), Map.of(), 3, 3, List.of());
+        assertThat(state()).isEqualTo("0/3 Down: the group has no members; 3 pods are out");
+        facts.roster = Roster.EMPTY;
+        assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
+        facts.policy = new PolicyState.Refused(new Policy(100L, 2, 1), "too many heartbeats");
+        assertThat(state()).isEqualTo("0/0 Refused: too many heartbeats");
+    }
+
+    @Test
+    void inAnOutageNothingIsClaimedButTheOldFieldsStay() {
+        facts.object = of(CLUSTER, false);
+        facts.roster = new Roster(List.of(), Map.of(), 2, 0, List.of());
+        facts.settle();
+
+        facts.reach = Reach.LOST;
+
+        GroupStatus status = facts.patched();
+        assertThat(state()).startsWith("?/2 NodesUnreachable: no node of cluster platform/gm can be read");
+        assertThat(status.current()).isNull();
+        assertThat(status.members() + " " + status.leader() + " " + status.leaderToken())
+                .isEqualTo("2 a 17");
+    }
+
+    @Test
+    void aChangeInTheRosterAloneIsWrittenOnce() {
+        facts.object = of(CLUSTER, false);
+        facts.settle();
+
+        var moved = new CurrentGroup.MemberStatus("a", "leading", null, null, null, 3, 17L);
+        facts.roster = new Roster(List.of(moved, moved), Map.of(), 0, 0, List.of());
+
+        facts.settle();
+        assertThat(facts.decide()).isEqualTo(Nothing.AT_ALL);
+    }
+
     // ---- whether there is an object
+
+    @Test
+    void podsThatCannotJoinGetAnObjectThatStays() {
+        facts.group = Optional.of(GroupSummary.NONE);
+        facts.awaited = true;
+        assertThat(facts.decide()).isEqualTo(new Create());
+        facts.object = Optional.of(GroupObject.of(object(GroupSpec.EMPTY, true)));
+        assertThat(facts.decide()).isInstanceOf(Claim.class);
+        facts.object = of(CLUSTER, true);
+        facts.settle();
+
+        facts.now = NOW.plus(GroupStatusDecision.EXPIRY);
+
+        assertThat(facts.decide()).isEqualTo(Nothing.AT_ALL);
+        facts.awaited = false;
+        assertThat(facts.decide()).isInstanceOf(Delete.class);
+    }
 
     @Test
     void theFirstMemberMakesTheObjectAppear() {

@@ -6,11 +6,14 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.ClusterRef;
 import io.groupmembership.crds.Conditions;
+import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -32,7 +35,7 @@ final class OrphanDecisionTest {
             GroupSpec.EMPTY.withClusterRef(new ClusterRef(GONE.name(), GONE.namespace()));
 
     private static OrphanDecision decide(Group group, Set<ClusterKey> existing) {
-        return OrphanDecision.of(GroupObject.of(group), existing, NOW);
+        return OrphanDecision.of(GroupObject.of(group), 0, existing, NOW);
     }
 
     @Test
@@ -76,6 +79,29 @@ final class OrphanDecisionTest {
 
         restored.getMetadata().setCreationTimestamp(NOW.minusSeconds(601).toString());
         assertThat(decide(restored, Set.of())).isInstanceOf(OrphanDecision.Delete.class);
+    }
+
+    @Test
+    void anOrphanClaimsNoMembersAndAGeneratedOneStaysWhileItHasPods() {
+        Group group = group(true, 1, GroupSpec.EMPTY);
+        group.setStatus(GroupStatus.builder()
+                .cluster(GONE.toString())
+                .members(2)
+                .leader("a")
+                .memberIds(List.of("a", "b"))
+                .current(new CurrentGroup(2, "a", "12/12", "a,b", null, null, null, null))
+                .build());
+
+        GroupStatus status =
+                ((OrphanDecision.Tell) OrphanDecision.of(GroupObject.of(group), 2, Set.of(), NOW)).status();
+
+        assertThat(status.state() + " " + status.pods()).isEqualTo("NoCluster 0/2");
+        assertThat(status.message()).startsWith("GroupMembershipCluster platform/gone does not exist");
+        assertThat(Arrays.asList(status.members(), status.leader(), status.current()))
+                .containsOnlyNulls();
+        group.setStatus(status);
+        assertThat(OrphanDecision.of(GroupObject.of(group), 2, Set.of(), NOW)).isEqualTo(new OrphanDecision.Nothing());
+        assertThat(decide(group, Set.of())).isInstanceOf(OrphanDecision.Delete.class);
     }
 
     @Test

@@ -5,4 +5,8 @@ package io.groupmembership.operator.group.follow;
  *
  * @param reason left, crashed, evicted or replaced
  */
-public record Departure(String memberId, long incarnation, String reason) {}
+public record Departure(String memberId, long incarnation, String reason) {
+    public boolean hasCrashed() {
+        return reason.equals("crashed");
+    }
+}

@@ -16,16 +16,19 @@ import java.util.function.Consumer;
  * member by its incarnation. A member that leaves makes a gap; when half of the table is gaps, it is packed again.
  *
  * <p>Stores each member's id, incarnation, pod UID and application run in columns. With ids of 20 characters this takes
- * 79 bytes a member, or 54 if no member is a pod. A million members fit into a heap of 150 MB while they are read.
+ * 79 bytes a pod, or 70 for another member, with its address. A million members fit into a heap of 150 MB while they are read.
  */
 final class MemberTable {
     private static final int FIRST_CAPACITY = 4;
     private static final int FEW_GAPS = 16;
 
     private static final byte[] GAP = {};
+    private static final char SEPARATOR = ' ';
 
     private long[] incarnations = {};
+    /** Each id, and the address behind it if the member has one. */
     private byte[][] ids = {};
+
     /** Two for each slot, both 0 for a member without a pod; empty if no member has a pod. */
     private long[] uids = {};
 
@@ -52,7 +55,8 @@ final class MemberTable {
             resize(Math.max(FIRST_CAPACITY, end + (end >> 1)));
         }
         incarnations[end] = member.incarnation();
-        ids[end] = member.memberId().getBytes(StandardCharsets.US_ASCII);
+        String address = member.address().isEmpty() ? "" : SEPARATOR + member.address();
+        ids[end] = (member.memberId() + address).getBytes(StandardCharsets.US_ASCII);
         UUID uid = member.podUid().orElse(null);
         if (uid != null) {
             if (uids.length == 0) {
@@ -134,7 +138,7 @@ final class MemberTable {
         List<String> first = new ArrayList<>(Math.min(most, size));
         for (int slot = begin; slot < end && first.size() < most; slot++) {
             if (!isGap(slot)) {
-                first.add(text(ids[slot]));
+                first.add(member(slot).memberId());
             }
         }
         return List.copyOf(first);
@@ -158,11 +162,14 @@ final class MemberTable {
     }
 
     private MirroredMember member(int slot) {
+        String text = new String(ids[slot], StandardCharsets.US_ASCII);
+        int separator = text.indexOf(SEPARATOR);
         return new MirroredMember(
-                text(ids[slot]),
+                separator < 0 ? text : text.substring(0, separator),
                 incarnations[slot],
                 uid(slot),
                 runs.length == 0 ? 0 : runs[slot],
+                separator < 0 ? "" : text.substring(separator + 1),
                 standings.get(incarnations[slot]));
     }
 
@@ -203,9 +210,5 @@ final class MemberTable {
         if (runs.length > 0) {
             runs = Arrays.copyOf(runs, capacity);
         }
-    }
-
-    private static String text(byte[] id) {
-        return new String(id, StandardCharsets.US_ASCII);
     }
 }

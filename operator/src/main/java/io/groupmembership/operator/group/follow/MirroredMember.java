@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param podUid the UID of the pod that the member reports; empty for a plain process
  * @param run a fingerprint of the pod's application run, because the full text would take too much memory for a million
  *     members; 0 if it is unknown
+ * @param address the one that it joined with; empty for a member with a run, whose pod has the address
  * @param standing null for a member that can lead in its normal order
  */
 public record MirroredMember(
@@ -17,6 +18,7 @@ public record MirroredMember(
         long incarnation,
         Optional<UUID> podUid,
         long run,
+        String address,
         @Nullable LeadStatus standing) {
     private static final long PRIME = 0x100000001b3L;
 
@@ -25,7 +27,7 @@ public record MirroredMember(
     }
 
     public MirroredMember(String memberId, long incarnation, Optional<UUID> podUid, long run) {
-        this(memberId, incarnation, podUid, run, null);
+        this(memberId, incarnation, podUid, run, "", null);
     }
 
     public boolean isDrained() {
@@ -37,7 +39,12 @@ public record MirroredMember(
         return standing == null || standing.ready();
     }
 
-    long leadOrder() {
+    public boolean isStandby() {
+        return standing != null && standing.standby();
+    }
+
+    /** Its fencing token, if it leads. */
+    public long leadOrder() {
         return standing == null ? incarnation : standing.leadOrder();
     }
 
@@ -56,6 +63,7 @@ public record MirroredMember(
      * @param drained whether it should get no more work
      * @param ready whether the nodes consider its application ready to lead
      * @param leadOrder the member with the lowest order leads; 0 if it can't lead
+     * @param standby whether its command runs only while it leads
      */
-    public record LeadStatus(boolean drained, boolean ready, long leadOrder) {}
+    public record LeadStatus(boolean drained, boolean ready, long leadOrder, boolean standby) {}
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.groupmembership.operator.group.follow.MirroredMember.LeadStatus;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.PodRun;
 import java.io.IOException;
@@ -121,6 +122,8 @@ final class ViewReader {
         boolean drained = false;
         boolean ready = true;
         long leadOrder = -1;
+        boolean standby = false;
+        String address = "";
         expect(json.currentToken(), JsonToken.START_OBJECT);
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String field = json.currentName();
@@ -128,6 +131,8 @@ final class ViewReader {
             switch (field) {
                 case "memberId" -> memberId = json.getText();
                 case "incarnation" -> incarnation = json.getLongValue();
+                case "address" -> address = json.getText();
+                case "standby" -> standby = json.getBooleanValue();
                 case "drained" -> drained = json.getBooleanValue();
                 case "ready" -> ready = json.getBooleanValue();
                 case "leadOrder" -> leadOrder = json.getLongValue();
@@ -149,8 +154,14 @@ final class ViewReader {
             }
         }
         checkMember(memberId, incarnation);
+        boolean usual = leadOrder < 0 && !standby;
         return new MirroredMember(
-                memberId, incarnation, podUid, run, leadOrder < 0 ? null : new LeadStatus(drained, ready, leadOrder));
+                memberId,
+                incarnation,
+                podUid,
+                run,
+                run == 0 && address.length() <= Limits.ADDRESS_CHARACTERS ? address : "",
+                usual ? null : new LeadStatus(drained, ready, leadOrder < 0 ? incarnation : leadOrder, standby));
     }
 
     private static Departure departure(JsonParser json) throws IOException {

@@ -48,7 +48,12 @@ final class EventReaderTest {
                                 orders,
                                 1,
                                 List.of(new MirroredMember(
-                                        "orders-0", 1, Optional.of(UUID.fromString(CapturedEvents.POD_UID)))),
+                                        "orders-0",
+                                        1,
+                                        Optional.of(UUID.fromString(CapturedEvents.POD_UID)),
+                                        0,
+                                        "10.0.0.1:7000",
+                                        null)),
                                 List.of(),
                                 List.of(),
                                 OptionalLong.of(4)),

@@ -99,7 +99,12 @@ final class MirroredGroupsTest {
 
     private static MirroredMember standing(long incarnation, boolean drained, long leadOrder) {
         return new MirroredMember(
-                "m" + incarnation, incarnation, Optional.empty(), 0, new LeadStatus(drained, true, leadOrder));
+                "m" + incarnation,
+                incarnation,
+                Optional.empty(),
+                0,
+                "",
+                new LeadStatus(drained, true, leadOrder, false));
     }
 
     private void amend(long view, MirroredMember... members) {

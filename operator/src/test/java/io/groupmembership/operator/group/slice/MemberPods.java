@@ -5,6 +5,7 @@ import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,7 @@ final class MemberPods {
                 false,
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
+                Instant.EPOCH,
                 Optional.empty());
     }
 
@@ -107,6 +109,7 @@ final class MemberPods {
                 pod.drained(),
                 pod.lead(),
                 Optional.empty(),
+                Instant.EPOCH,
                 Optional.empty());
     }
 
@@ -133,6 +136,7 @@ final class MemberPods {
                 pod.drained(),
                 pod.lead(),
                 Optional.empty(),
+                Instant.EPOCH,
                 Optional.empty());
     }
 }

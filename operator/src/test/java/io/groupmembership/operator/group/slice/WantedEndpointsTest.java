@@ -196,7 +196,7 @@ final class WantedEndpointsTest {
     void aDrainedMemberDoesNotServe() {
         PodInfo pod = pods.add(0);
         MirroredMember drained = new MirroredMember(
-                pod.name(), 1, Optional.of(pod.uid()), 0, new MirroredMember.LeadStatus(true, true, 0));
+                pod.name(), 1, Optional.of(pod.uid()), 0, "", new MirroredMember.LeadStatus(true, true, 0, false));
 
         var wanted = WantedEndpoints.of(ipv4(), ORDERS, List.of(drained), Optional.empty(), pods::byUid);
 

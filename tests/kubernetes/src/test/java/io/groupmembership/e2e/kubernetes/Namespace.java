@@ -236,6 +236,31 @@ final class Namespace implements AutoCloseable {
         kubernetes.onServer("ctr", "-n", "k8s.io", "task", "kill", "-s", signal, containerId(pod, container));
     }
 
+    /** Drops all packets that reach a pod from outside, or ends that. */
+    void cutOff(String pod, String container, boolean cut) {
+        kubernetes.onServer(
+                "nsenter",
+                "-n",
+                "-t",
+                pid(pod, container),
+                "iptables",
+                cut ? "-I" : "-D",
+                "INPUT",
+                "!",
+                "-i",
+                "lo",
+                "-j",
+                "DROP");
+    }
+
+    /** Of the container's first process, on the machine. */
+    String pid(String pod, String container) {
+        return kubernetes
+                .onServer(
+                        "sh", "-c", "ctr -n k8s.io task ls | awk '/^" + containerId(pod, container) + "/ { print $2 }'")
+                .strip();
+    }
+
     /** As containerd names it. */
     String containerId(String pod, String container) {
         PodStatus of = client().pods().inNamespace(name).withName(pod).get().getStatus();

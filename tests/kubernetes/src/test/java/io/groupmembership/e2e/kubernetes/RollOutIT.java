@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceList;
 import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
@@ -123,6 +124,11 @@ class RollOutIT {
             each(PODS, Duration.ZERO, i -> came.add(come("old-" + i)));
             return came;
         });
+        assertThat(namespace.group("payments").at("/status/current/moreMembers").asInt())
+                .isEqualTo(PODS - CurrentGroup.MAX_LISTED);
+        System.out.println(namespace.kubectl("get", "groups", "-o", "wide"));
+        System.out.println("the status has "
+                + namespace.group("payments").path("status").toString().length() + " bytes");
         Collection<Member> young = measure("pods are rolled out", () -> {
             List<Member> going = inNoOrder(old);
             Queue<Member> came = new ConcurrentLinkedQueue<>();

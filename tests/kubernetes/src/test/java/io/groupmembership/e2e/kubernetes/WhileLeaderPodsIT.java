@@ -121,20 +121,23 @@ class WhileLeaderPodsIT {
     @Test
     @Order(2)
     void everythingIsKilled() {
-        failover("everything killed", pod -> kubernetes.onServer("kill", "-KILL", pid(pod, SIDECAR), pid(pod, APP)));
+        failover(
+                "everything killed",
+                pod -> kubernetes.onServer("kill", "-KILL", namespace.pid(pod, SIDECAR), namespace.pid(pod, APP)));
     }
 
     @Test
     @Order(2)
     void thePodIsCutOff() {
-        filter(failover("cut off", pod -> filter(pod, "-A")), "-D");
+        namespace.cutOff(failover("cut off", pod -> namespace.cutOff(pod, APP, true)), APP, false);
     }
 
     @Test
     @Order(2)
     void thePodIsCutOffAndItsWriterShutsDownSlowly() {
         writers.shutDownSlowly(true);
-        filter(failover("cut off, the writer ignores SIGTERM", pod -> filter(pod, "-A")), "-D");
+        namespace.cutOff(
+                failover("cut off, the writer ignores SIGTERM", pod -> namespace.cutOff(pod, APP, true)), APP, false);
     }
 
     @Test
@@ -186,7 +189,8 @@ class WhileLeaderPodsIT {
         writers.shutDownSlowly(true);
 
         failover("1 s x 3: sidecar killed, the writer ignores SIGTERM", pod -> namespace.kill(pod, SIDECAR));
-        filter(failover("1 s x 3: cut off, the same writer", pod -> filter(pod, "-A")), "-D");
+        namespace.cutOff(
+                failover("1 s x 3: cut off, the same writer", pod -> namespace.cutOff(pod, APP, true)), APP, false);
         heartbeat("null");
     }
 
@@ -254,26 +258,10 @@ class WhileLeaderPodsIT {
                 "patch", "gmg", Writers.GROUP, "--type=merge", "-p", "{\"spec\":{\"heartbeat\":" + json + "}}");
     }
 
-    /** Adds or deletes a rule that drops all packets from outside the pod. */
-    private void filter(String pod, String change) {
-        kubernetes.onServer(
-                "nsenter", "-n", "-t", pid(pod, APP), "iptables", change, "INPUT", "!", "-i", "lo", "-j", "DROP");
-    }
-
     private void tasks(String verb, String pod) {
         for (String container : List.of(APP, SIDECAR)) {
             kubernetes.onServer("ctr", "-n", "k8s.io", "task", verb, namespace.containerId(pod, container));
         }
-    }
-
-    /** Of the container's first process, on the machine. */
-    private String pid(String pod, String container) {
-        return kubernetes
-                .onServer(
-                        "sh",
-                        "-c",
-                        "ctr -n k8s.io task ls | awk '/^" + namespace.containerId(pod, container) + "/ { print $2 }'")
-                .strip();
     }
 
     /** Writes a key from within a pod, and returns the status line. */

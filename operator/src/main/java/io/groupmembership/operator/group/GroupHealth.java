@@ -1,0 +1,119 @@
+package io.groupmembership.operator.group;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.groupmembership.crds.CurrentGroup;
+import io.groupmembership.crds.GroupState;
+import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.crds.ShardsStatus;
+import io.groupmembership.operator.group.follow.GroupSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a group's status that people read first: its state, the reasons, and who is in. */
+final class GroupHealth {
+    private static final int NAMES = 3;
+    private static final int MESSAGE_CHARACTERS = 2_000;
+    private static final Set<String> OF_WORK =
+            Set.of(GroupStatus.SHARDS_OWNED, GroupStatus.SERVICE_BOUND, GroupStatus.LEADER_SERVICE_BOUND);
+
+    private GroupHealth() {}
+
+    /** Adds it to a status that has the view and the conditions. */
+    static GroupStatus addTo(GroupStatus status, GroupFacts facts) {
+        Roster roster = facts.roster();
+        if (facts.reach() == GroupFacts.Reach.LOST || facts.group().isEmpty()) {
+            return status.toBuilder()
+                    .state(GroupState.NODES_UNREACHABLE)
+                    .message("no node of cluster " + facts.cluster() + " can be read, so the members and the leader in"
+                            + " this status are the last known ones. See kubectl describe gmc -n "
+                            + facts.cluster().namespace() + " "
+                            + facts.cluster().name())
+                    .pods("?/" + roster.pods())
+                    .current(null)
+                    .build();
+        }
+        GroupSummary group = facts.group().get();
+        Optional<String> refusal =
+                failed(status, Set.of(GroupStatus.READY)).stream().findFirst();
+        List<String> faults = faults(status, group, roster);
+        String message = refusal.orElseGet(() -> faults.isEmpty() ? states(roster, false) : String.join("; ", faults));
+        boolean shardsAreKnown =
+                facts.shards().map(seen -> seen.status().isPresent()).orElse(true);
+        return status.toBuilder()
+                .state(refusal.isPresent() ? GroupState.REFUSED : state(group, roster, faults))
+                .message(message.substring(0, Math.min(message.length(), MESSAGE_CHARACTERS)))
+                .pods(roster.pods() - roster.podsOut() + "/" + roster.pods())
+                .current(new CurrentGroup(
+                        group.members(),
+                        group.leader().orElse(null),
+                        Optional.ofNullable(status.shards())
+                                .filter(_ -> shardsAreKnown)
+                                .map(ShardsStatus::summary)
+                                .orElse(null),
+                        names(group),
+                        roster.listed(),
+                        more(group.members(), roster.listed()),
+                        roster.out(),
+                        more(roster.podsOut(), roster.out())))
+                .build();
+    }
+
+    private static String state(GroupSummary group, Roster roster, List<String> faults) {
+        if (group.members() == 0) {
+            return roster.pods() == 0 ? GroupState.EMPTY : GroupState.DOWN;
+        }
+        if (group.leader().isEmpty()) {
+            return GroupState.NO_LEADER;
+        }
+        return faults.isEmpty() ? GroupState.HEALTHY : GroupState.DEGRADED;
+    }
+
+    private static List<String> faults(GroupStatus status, GroupSummary group, Roster roster) {
+        List<String> faults = new ArrayList<>();
+        if (group.members() == 0) {
+            faults.add("the group has no members");
+        } else if (group.leader().isEmpty()) {
+            faults.add("no member may lead: each is drained, not ready, or has no sidecar");
+        }
+        if (roster.podsOut() > 0) {
+            faults.add(roster.podsOut() + (roster.podsOut() == 1 ? " pod is out" : " pods are out"));
+        }
+        Optional.of(states(roster, true)).filter(text -> !text.isEmpty()).ifPresent(faults::add);
+        if (group.members() > 0) {
+            faults.addAll(failed(status, OF_WORK));
+        }
+        return faults;
+    }
+
+    /** As in "members: 1 not ready, 2 drained"; empty if there are none. */
+    private static String states(Roster roster, boolean inTrouble) {
+        String counts = roster.states().entrySet().stream()
+                .filter(count -> count.getKey().isTrouble() == inTrouble)
+                .map(count -> count.getValue() + " " + count.getKey().words())
+                .collect(Collectors.joining(", "));
+        return counts.isEmpty() ? "" : "members: " + counts;
+    }
+
+    private static List<String> failed(GroupStatus status, Set<String> types) {
+        return status.conditions().stream()
+                .filter(condition -> types.contains(condition.getType())
+                        && condition.getStatus().equals("False"))
+                .map(Condition::getMessage)
+                .toList();
+    }
+
+    /** As kubectl shows the endpoints of a Service. */
+    private static @Nullable String names(GroupSummary group) {
+        List<String> first = group.firstIds().stream().limit(NAMES).toList();
+        int more = group.members() - first.size();
+        return first.isEmpty() ? null : String.join(",", first) + (more > 0 ? " + " + more + " more" : "");
+    }
+
+    private static @Nullable Integer more(int all, List<?> listed) {
+        return all > listed.size() ? all - listed.size() : null;
+    }
+}
