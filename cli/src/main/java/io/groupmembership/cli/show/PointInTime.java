@@ -21,6 +21,9 @@ public final class PointInTime implements ITypeConverter<Instant> {
 
     static Instant parse(String text, ZonedDateTime now) {
         try {
+            if (text.startsWith("-") || text.startsWith("+")) {
+                throw new DateTimeException("a year without four digits");
+            }
             if (!text.contains("-")) {
                 ZonedDateTime today = now.with(LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text));
                 return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();

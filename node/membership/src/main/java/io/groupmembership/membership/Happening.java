@@ -19,7 +19,11 @@ public enum Happening {
     /** Nothing more is known. */
     CHANGED("changed", "changed"),
     RECOVERED("lost its token in a forced recovery", "lost their tokens in a forced recovery"),
-    RESTORED("led in the backup that the cluster was restored from", "led in the backup");
+    RESTORED("led in the backup that the cluster was restored from", "led in the backup"),
+    /** Like {@link #CHANGED}: it may have been so before. */
+    IS_DRAINED("is drained", "are drained"),
+    IS_NOT_READY("is not ready", "are not ready"),
+    IS_READY("is ready", "are ready");
 
     private final String ofOne;
     private final String ofSeveral;

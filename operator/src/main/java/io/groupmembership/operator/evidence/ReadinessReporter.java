@@ -118,7 +118,8 @@ public final class ReadinessReporter implements AutoCloseable {
 
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
         boolean checked = pod.lead().checked();
-        boolean ours = drains.computeIfAbsent(pod.uid(), _ -> !checked && wasDrainedByAnnotation(member, pod));
+        boolean ours = drains.computeIfAbsent(pod.uid(), _ -> wasDrainedByAnnotation(member, pod))
+                || (pod.drained() && !member.isDrained());
         Map<String, Boolean> fields = new TreeMap<>();
         if (!checked && member.isReady() != pod.readyToLead()) {
             fields.put("ready", pod.readyToLead());
@@ -127,16 +128,20 @@ public final class ReadinessReporter implements AutoCloseable {
             fields.put("drained", pod.drained());
         }
         // also if the request gets no answer
-        drains.put(pod.uid(), ours || pod.drained());
+        drains.put(pod.uid(), ours);
         if (!fields.isEmpty()) {
             tell(group, member, fields);
         }
-        drains.put(pod.uid(), pod.drained());
+        drains.put(pod.uid(), ours && pod.drained());
     }
 
-    /** Whether an earlier operator did it: only the annotation makes a member not ready although its pod is. */
+    /** Whether an earlier operator did it. Only the annotation makes a pod without a check or {@code lead: ready} not ready. */
     private static boolean wasDrainedByAnnotation(MirroredMember member, PodInfo pod) {
-        return member.isDrained() && !member.isReady() && (pod.ready() || !pod.leadsWhenReady());
+        return pod.drained()
+                || (member.isDrained()
+                        && !member.isReady()
+                        && !pod.leadsWhenReady()
+                        && !pod.lead().checked());
     }
 
     /** The incarnation may have left in the meantime: then there is nothing to report. */

@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.GroupStatus;
-import io.groupmembership.crds.ShardsStatus;
 import io.groupmembership.operator.group.follow.GroupSummary;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +51,8 @@ final class GroupHealth {
                         group.leader().orElse(null),
                         Optional.ofNullable(status.shards())
                                 .filter(_ -> shardsAreKnown)
-                                .map(ShardsStatus::summary)
+                                // the last reading may still count the shards of a member that is gone
+                                .map(shards -> roster.ownedShards().orElse(shards.owned()) + "/" + shards.count())
                                 .orElse(null),
                         names(group),
                         roster.listed(),

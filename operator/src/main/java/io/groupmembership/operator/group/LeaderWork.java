@@ -8,6 +8,7 @@ import io.groupmembership.operator.group.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.WriteScheduler.Turn;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.protocol.api.RemovalReason;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,8 +23,21 @@ import java.util.concurrent.ConcurrentMap;
 final class LeaderWork implements WriteScheduler.Work<GroupKey> {
     static final int MOST = 10;
 
-    /** The statuses between which the lead has changed. */
-    private record Span(GroupStatus before, GroupStatus after) {}
+    /** The statuses between which the lead may have changed. */
+    private record Span(GroupStatus before, GroupStatus after) {
+        boolean showsChange() {
+            // older operators wrote no token
+            return !Objects.equals(before.leader(), after.leader())
+                    || (before.leaderToken() != null && !before.leaderToken().equals(after.leaderToken()));
+        }
+
+        /** A whole term can lie between two statuses without a leader. */
+        boolean mayHideChange() {
+            return after.leader() == null
+                    && before.view() != null
+                    && !before.view().equals(after.view());
+        }
+    }
 
     private final GroupObjects objects;
     private final NodeApi nodes;
@@ -39,16 +53,11 @@ final class LeaderWork implements WriteScheduler.Work<GroupKey> {
 
     /** Whether there is a change to report. */
     boolean written(GroupObject object, GroupStatus status) {
-        GroupStatus before = object.status();
-        // older operators wrote no token
-        boolean sameToken = before.leaderToken() == null || before.leaderToken().equals(status.leaderToken());
-        if (Objects.equals(before.leader(), status.leader()) && sameToken) {
+        Span span = new Span(object.status(), status);
+        if (!span.showsChange() && !span.mayHideChange()) {
             return false;
         }
-        unread.merge(
-                object.key(),
-                new Span(before, GroupObject.withoutLists(status)),
-                (first, last) -> new Span(first.before, last.after));
+        unread.merge(object.key(), span, (first, last) -> new Span(first.before, last.after));
         return true;
     }
 
@@ -64,12 +73,17 @@ final class LeaderWork implements WriteScheduler.Work<GroupKey> {
                 : Turn.Nothing.AT_ALL;
     }
 
-    private Outcome tell(GroupObject object) throws InterruptedException {
+    private Outcome tell(GroupObject object) throws InterruptedException, IOException {
         GroupKey key = object.key();
         List<LeaderChange> changes = untold.remove(key);
         if (changes == null) {
-            Span span = unread.remove(key);
+            Span span = unread.get(key);
             List<LeaderChange> all = span == null ? List.of() : read(key, span);
+            // only now, so that it is tried again if no node has answered
+            if (span != null) {
+                unread.computeIfPresent(
+                        key, (_, now) -> now.after.equals(span.after) ? null : new Span(span.after, now.after));
+            }
             changes = all.subList(Math.max(0, all.size() - MOST), all.size());
         }
         if (changes.size() > 1) {
@@ -86,21 +100,22 @@ final class LeaderWork implements WriteScheduler.Work<GroupKey> {
         return unread.containsKey(key) || untold.containsKey(key) ? Outcome.AGAIN : Outcome.DONE;
     }
 
-    private List<LeaderChange> read(GroupKey key, Span span) throws InterruptedException {
+    private List<LeaderChange> read(GroupKey key, Span span) throws InterruptedException, IOException {
         long view = Objects.requireNonNullElse(span.after.view(), 0L);
         Long earlier = span.before.view();
         List<LeaderChange> recorded = nodes.leaders(key)
                 .map(leaders -> LeaderChange.between(Objects.requireNonNullElse(earlier, 0L), view, leaders))
                 .orElse(List.of());
         if (recorded.isEmpty()) {
-            return List.of(new LeaderChange(view, from(key, span.before), to(span.after)));
+            return span.showsChange() ? List.of(new LeaderChange(view, from(key, span), to(span.after))) : List.of();
         }
         // a new object has no use for what happened before its present leader
         return earlier == null ? List.of(recorded.getLast()) : recorded;
     }
 
-    /** Without the nodes' record, only a removal has a known reason. */
-    private Optional<From> from(GroupKey key, GroupStatus before) throws InterruptedException {
+    /** Without the nodes' record, the reason is the member's removal, or the state that it is in now. */
+    private Optional<From> from(GroupKey key, Span span) throws InterruptedException {
+        GroupStatus before = span.before;
         String leader = before.leader();
         if (leader == null) {
             return Optional.empty();
@@ -108,7 +123,15 @@ final class LeaderWork implements WriteScheduler.Work<GroupKey> {
         return nodes.removal(key, leader)
                 .filter(removal -> removal.view() > Objects.requireNonNullElse(before.view(), 0L))
                 .map(removal -> new From(leader, removal.reason(), "was removed: " + RemovalReason.of(removal)))
-                .or(() -> Optional.of(new From(leader, "gave-up", "gave up the lead")));
+                .or(() -> Optional.of(new From(
+                        leader,
+                        "",
+                        Optional.ofNullable(span.after.current()).stream()
+                                .flatMap(current -> current.roster().stream())
+                                .filter(member -> member.name().equals(leader) && member.token() == null)
+                                .map(member -> "is " + member.state())
+                                .findFirst()
+                                .orElse("ended its term for a reason that is not on record"))));
     }
 
     private static Optional<To> to(GroupStatus after) {

@@ -105,9 +105,9 @@ final class NodeApi {
         return find(path(group) + "/removals/" + memberId, Removal.class);
     }
 
-    /** Empty if the nodes keep no such record, or can't be reached. */
-    Optional<Leaders> leaders(GroupKey group) throws InterruptedException {
-        return find(path(group) + "/leaders", Leaders.class).filter(Leaders::recorded);
+    /** Empty if the nodes keep no such record. */
+    Optional<Leaders> leaders(GroupKey group) throws InterruptedException, IOException {
+        return get(path(group) + "/leaders", Leaders.class).filter(Leaders::recorded);
     }
 
     /** None if the nodes can't be reached. */
@@ -119,14 +119,18 @@ final class NodeApi {
 
     private <T> Optional<T> find(String path, Class<T> type) throws InterruptedException {
         try {
-            return node.ask(Request.get(path), response -> switch (response.status()) {
-                case 200 -> Optional.of(JSON.readValue(response.body(), type));
-                case 404 -> Optional.empty();
-                default -> throw new IOException(detail(response));
-            });
+            return get(path, type);
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    private <T> Optional<T> get(String path, Class<T> type) throws InterruptedException, IOException {
+        return node.ask(Request.get(path), response -> switch (response.status()) {
+            case 200 -> Optional.of(JSON.readValue(response.body(), type));
+            case 404 -> Optional.empty();
+            default -> throw new IOException(detail(response));
+        });
     }
 
     private static String path(GroupKey group) {

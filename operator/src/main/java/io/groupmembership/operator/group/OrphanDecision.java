@@ -35,9 +35,7 @@ sealed interface OrphanDecision {
         boolean unwanted = object.isNobodys() && pods == 0;
         if (object.cluster().isEmpty()
                 && GroupState.NO_CLUSTER.equals(object.status().state())) {
-            return unwanted
-                    ? new Delete(object)
-                    : tell(object, object.status().toBuilder().pods("0/" + pods).build());
+            return unwanted ? new Delete(object) : withoutClaim(object, pods, existing);
         }
         if (object.cluster().isEmpty()) {
             // it was restored without its status, and no member has come
@@ -52,7 +50,7 @@ sealed interface OrphanDecision {
         if (unwanted) {
             return new Delete(object);
         }
-        String message = "GroupMembershipCluster " + object.cluster().get() + " does not exist";
+        String message = missing(object.cluster().get());
         List<Condition> conditions = object.status().conditions();
         List<String> types = new ArrayList<>(List.of(GroupStatus.READY, GroupStatus.SYNCED));
         object.service().ifPresent(named -> types.add(GroupStatus.SERVICE_BOUND));
@@ -72,6 +70,22 @@ sealed interface OrphanDecision {
                                 + ", so the group has no members. Create the cluster, or delete the group and its pods")
                         .pods("0/" + pods)
                         .build());
+    }
+
+    /** If the cluster is back, the group waits for a claim like a new one. Only the message still names that cluster. */
+    private static OrphanDecision withoutClaim(GroupObject object, long pods, Set<ClusterKey> existing) {
+        String message = String.valueOf(object.status().message());
+        return existing.stream().anyMatch(cluster -> message.startsWith(missing(cluster)))
+                ? tell(
+                        object,
+                        GroupStatus.builder()
+                                .observedGeneration(object.generation())
+                                .build())
+                : tell(object, object.status().toBuilder().pods("0/" + pods).build());
+    }
+
+    private static String missing(ClusterKey cluster) {
+        return "GroupMembershipCluster " + cluster + " does not exist";
     }
 
     private static OrphanDecision tell(GroupObject object, GroupStatus status) {

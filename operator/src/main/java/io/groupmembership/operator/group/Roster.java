@@ -25,12 +25,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listed the leader, the members in trouble, and then the others
  * @param states how many members are in each state
+ * @param ownedShards by these members; empty if that is unknown
  * @param pods how many labelled pods should be members
  * @param podsOut how many of these are not
  * @param out the oldest of those
  */
-record Roster(List<MemberStatus> listed, Map<MemberState, Integer> states, int pods, int podsOut, List<PodOut> out) {
-    static final Roster EMPTY = new Roster(List.of(), Map.of(), 0, 0, List.of());
+record Roster(
+        List<MemberStatus> listed,
+        Map<MemberState, Integer> states,
+        Optional<Integer> ownedShards,
+        int pods,
+        int podsOut,
+        List<PodOut> out) {
+    static final Roster EMPTY = new Roster(List.of(), Map.of(), Optional.empty(), 0, 0, List.of());
 
     /** Takes the members one by one in join order, so that a large group is not copied. */
     static final class Builder {
@@ -43,6 +50,7 @@ record Roster(List<MemberStatus> listed, Map<MemberState, Integer> states, int p
         private final List<MemberStatus> listed = new ArrayList<>();
         private final List<MemberStatus> inTrouble = new ArrayList<>();
         private final List<MemberStatus> others = new ArrayList<>();
+        private int ownedShards;
 
         /**
          * @param silent the incarnations that are missing heartbeats
@@ -65,6 +73,8 @@ record Roster(List<MemberStatus> listed, Map<MemberState, Integer> states, int p
             boolean leads = leader.isPresent() && leader.get().incarnation() == member.incarnation();
             MemberState state = silent.contains(member.incarnation()) ? MemberState.SILENT : state(member, pod, leads);
             states.merge(state, 1, Integer::sum);
+            Optional<Integer> owned = shards.map(all -> all.getOrDefault(member.incarnation(), 0));
+            ownedShards += owned.orElse(0);
             List<MemberStatus> list = leads ? listed : state.isTrouble() ? inTrouble : others;
             if (list.size() < CurrentGroup.MAX_LISTED) {
                 list.add(new MemberStatus(
@@ -75,8 +85,7 @@ record Roster(List<MemberStatus> listed, Map<MemberState, Integer> states, int p
                                 ? orNull(member.address())
                                 : pod.ips().getFirst(),
                         pod == null ? null : pod.createdAt(),
-                        shards.map(owned -> owned.getOrDefault(member.incarnation(), 0))
-                                .orElse(null),
+                        owned.orElse(null),
                         leads ? member.leadOrder() : null));
             }
         }
@@ -106,6 +115,7 @@ record Roster(List<MemberStatus> listed, Map<MemberState, Integer> states, int p
                             .limit(CurrentGroup.MAX_LISTED)
                             .toList(),
                     states,
+                    shards.map(_ -> ownedShards),
                     pods,
                     out.size(),
                     out.stream()

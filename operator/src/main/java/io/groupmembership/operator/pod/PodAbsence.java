@@ -67,6 +67,10 @@ public record PodAbsence(String reason, String message) {
         if (pod.nodeName().isEmpty()) {
             return Optional.of(new PodAbsence("NotScheduled", "no machine has taken it: see " + describe(pod)));
         }
+        Optional<PodAbsence> ofInit = pod.failedInit().flatMap(init -> notRunning(pod, init));
+        if (ofInit.isPresent()) {
+            return ofInit;
+        }
         return Stream.concat(
                         pod.containers().stream()
                                 .filter(one -> one.sidecar() && one.name().equals(WaitingMessage.SIDECAR)),
@@ -96,7 +100,7 @@ public record PodAbsence(String reason, String message) {
 
     private static PodAbsence crashing(PodInfo pod, ContainerInfo container, ContainerState.Terminated end) {
         return new PodAbsence(
-                "Crashing",
+                end.exitCode() == 0 ? "Exited" : "Crashing",
                 "container " + container.name() + " exited with code " + end.exitCode()
                         + (end.reason().isEmpty() ? "" : " (" + end.reason() + ")") + ", restarts: "
                         + container.restarts()

@@ -26,6 +26,7 @@ import java.util.UUID;
  * @param wayIn how it becomes a member
  * @param memberContainers the names of the containers that make up the member
  * @param containers those of {@code spec.containers}, in order, and the sidecars
+ * @param failedInit an init container that has failed, and has not succeeded since
  * @param leadsWhenReady whether it may lead its group only while it is ready
  * @param drained whether it should get no more work
  * @param lead what depends on whether it leads
@@ -51,6 +52,7 @@ public record PodInfo(
         WayIn wayIn,
         List<String> memberContainers,
         List<ContainerInfo> containers,
+        Optional<ContainerInfo> failedInit,
         boolean leadsWhenReady,
         boolean drained,
         LeadInfo lead,

@@ -56,6 +56,7 @@ final class PodInfoReader {
                 WayIn.of(pod),
                 List.copyOf(MemberPod.memberContainers(pod)),
                 containers(spec, status),
+                failedInit(spec, status),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
                 "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)),
                 lead(pod),
@@ -93,6 +94,16 @@ final class PodInfoReader {
             }
         }
         return List.copyOf(views);
+    }
+
+    private static Optional<ContainerInfo> failedInit(PodSpec spec, PodStatus status) {
+        return spec.getInitContainers().stream()
+                .filter(container -> !"Always".equals(container.getRestartPolicy()))
+                .map(container -> container(container, status.getInitContainerStatuses(), false))
+                .filter(init -> init.state() instanceof ContainerState.Terminated end
+                        ? end.exitCode() != 0
+                        : init.lastEnd().isPresent())
+                .findFirst();
     }
 
     private static ContainerInfo container(Container container, List<ContainerStatus> statuses, boolean sidecar) {

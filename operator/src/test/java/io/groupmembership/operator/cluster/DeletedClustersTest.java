@@ -179,6 +179,7 @@ class DeletedClustersTest {
                 new WayIn.Sidecar("payments", true, true),
                 List.of("app"),
                 List.of(),
+                Optional.empty(),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,

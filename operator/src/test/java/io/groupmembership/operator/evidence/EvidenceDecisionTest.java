@@ -61,6 +61,7 @@ class EvidenceDecisionTest {
                 new WayIn.Sidecar("payments", true, true),
                 List.of("app", "helper"),
                 List.of(containers),
+                Optional.empty(),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,

@@ -394,6 +394,25 @@ final class GroupMirrorTest {
                         .build());
         awaitAmendment("last {\"drained\":true,\"ready\":false}");
         assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("by-hand"));
+
+        edit(
+                "by-hand",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .addToAnnotations(MemberPod.DRAIN_ANNOTATION, "true")
+                        .endMetadata()
+                        .build());
+        awaitAmendment("by-hand {\"ready\":false}");
+        amended("by-hand", 1, "\"drained\":true,\"ready\":false");
+        edit(
+                "by-hand",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .removeFromAnnotations(MemberPod.DRAIN_ANNOTATION)
+                        .endMetadata()
+                        .build());
+        awaitAmendment("by-hand {\"ready\":true}");
+        assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("by-hand {\"drained"));
     }
 
     private void amended(String member, long incarnation, String fields) {

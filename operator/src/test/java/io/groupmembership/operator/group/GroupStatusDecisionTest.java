@@ -127,14 +127,14 @@ final class GroupStatusDecisionTest {
     @Test
     void theStateNamesWhatIsWrong() {
         facts.object = of(CLUSTER, false);
-        facts.roster = new Roster(List.of(), Map.of(MemberState.LEADING, 1), 2, 0, List.of());
+        facts.roster = new Roster(List.of(), Map.of(MemberState.LEADING, 1), Optional.empty(), 2, 0, List.of());
         assertThat(state()).isEqualTo("2/2 Healthy: members: 1 leading");
-        facts.roster = new Roster(List.of(), Map.of(MemberState.DRAINED, 1), 3, 1, List.of());
+        facts.roster = new Roster(List.of(), Map.of(MemberState.DRAINED, 1), Optional.empty(), 3, 1, List.of());
         assertThat(state()).isEqualTo("2/3 Degraded: 1 pod is out; members: 1 drained");
         facts.group = Optional.of(new GroupSummary(7, 2, List.of("a", "b"), Optional.empty()));
         assertThat(state()).startsWith("2/3 NoLeader: no member may lead");
         facts.group = Optional.of(EMPTIED);
-        facts.roster = new Roster(List.of(), Map.of(), 3, 3, List.of());
+        facts.roster = new Roster(List.of(), Map.of(), Optional.empty(), 3, 3, List.of());
         assertThat(state()).isEqualTo("0/3 Down: the group has no members; 3 pods are out");
         facts.roster = Roster.EMPTY;
         assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
@@ -145,7 +145,7 @@ final class GroupStatusDecisionTest {
     @Test
     void inAnOutageNothingIsClaimedButTheOldFieldsStay() {
         facts.object = of(CLUSTER, false);
-        facts.roster = new Roster(List.of(), Map.of(), 2, 0, List.of());
+        facts.roster = new Roster(List.of(), Map.of(), Optional.empty(), 2, 0, List.of());
         facts.settle();
 
         facts.reach = Reach.LOST;
@@ -163,7 +163,7 @@ final class GroupStatusDecisionTest {
         facts.settle();
 
         var moved = new CurrentGroup.MemberStatus("a", "leading", null, null, null, 3, 17L);
-        facts.roster = new Roster(List.of(moved, moved), Map.of(), 0, 0, List.of());
+        facts.roster = new Roster(List.of(moved, moved), Map.of(), Optional.empty(), 0, 0, List.of());
 
         facts.settle();
         assertThat(facts.decide()).isEqualTo(Nothing.AT_ALL);

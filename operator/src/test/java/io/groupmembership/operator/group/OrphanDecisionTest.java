@@ -102,6 +102,8 @@ final class OrphanDecisionTest {
         group.setStatus(status);
         assertThat(OrphanDecision.of(GroupObject.of(group), 2, Set.of(), NOW)).isEqualTo(new OrphanDecision.Nothing());
         assertThat(decide(group, Set.of())).isInstanceOf(OrphanDecision.Delete.class);
+        OrphanDecision back = OrphanDecision.of(GroupObject.of(group), 2, Set.of(GONE), NOW);
+        assertThat(((OrphanDecision.Tell) back).status().state()).isNull();
     }
 
     @Test

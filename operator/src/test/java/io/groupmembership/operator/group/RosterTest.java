@@ -45,6 +45,7 @@ final class RosterTest {
                 new WayIn.Sidecar("orders", true, true),
                 List.of("app"),
                 List.of(new ContainerInfo("app", "c", state, Optional.of(crash), 4, false, List.of())),
+                Optional.empty(),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,

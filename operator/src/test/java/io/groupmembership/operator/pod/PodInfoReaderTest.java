@@ -149,6 +149,24 @@ final class PodInfoReaderTest {
     }
 
     @Test
+    void anInitContainerThatKeepsFailingIsWhyThePodIsOut() {
+        PodInfo pod = PodList.of("""
+                metadata: {namespace: shop, name: a, uid: 6a0f7f0e-3c1d-4f0a-8a30-0d6f8f1b2c3d, labels: {groupmembership.io/group: g}}
+                spec:
+                  nodeName: m
+                  initContainers: [{name: migrate}]
+                  containers: [{name: app, ports: [{containerPort: 80}]}]
+                status:
+                  initContainerStatuses:
+                    - {name: migrate, restartCount: 2, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 7}}}
+                """).all().findFirst().orElseThrow();
+
+        assertThat(PodAbsence.of(pod, new ClusterKey("shop", "gm"), false, Optional.empty())
+                        .message())
+                .startsWith("container migrate exited with code 7, restarts: 2");
+    }
+
+    @Test
     void aStaticPodsUidIsRejected() {
         assertThatThrownBy(() -> read(POD.replace("6a0f7f0e-3c1d-4f0a-8a30-0d6f8f1b2c3d", "5a17c2b6e0c4af1c")))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -3,6 +3,7 @@ package io.groupmembership.node.api.groups;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.Term;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Reads;
@@ -20,7 +21,9 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -84,14 +87,17 @@ public class LeadersResource {
         if (state.changedAtMillis(group).isEmpty()) {
             return Optional.empty();
         }
+        Map<Long, RemovalRecord> removals = new HashMap<>();
+        state.removals(Optional.of(group), Long.MIN_VALUE)
+                .forEach(removal -> removals.put(removal.incarnation(), removal));
         List<Leaders.Term> terms = state.terms(group).reversed().stream()
-                .map(term -> term(state, group, term))
+                .map(term -> term(term, Optional.ofNullable(removals.get(term.incarnation()))))
                 .filter(term -> at.map(term::includes).orElse(true))
                 .toList();
         return Optional.of(new Leaders(state.level().includes(FormatLevel.SEAT_MOVES), terms));
     }
 
-    private static Leaders.Term term(MembershipState state, GroupKey group, Term term) {
+    private static Leaders.Term term(Term term, Optional<RemovalRecord> removal) {
         Term.End end = term.end();
         return new Leaders.Term(
                 term.memberId(),
@@ -104,14 +110,12 @@ public class LeadersResource {
                                 end.view(),
                                 Instant.ofEpochMilli(end.atMillis()).toString(),
                                 end.reason().word(),
-                                end.reason().words(1) + evidence(state, group, term, end.reason())));
+                                end.reason().words(1) + evidence(removal, end.reason())));
     }
 
     /** Empty if the reason says it all, or the removal is no longer on record. */
-    private static String evidence(MembershipState state, GroupKey group, Term term, Happening reason) {
-        return state.removal(group, term.memberId())
-                .filter(removal -> removal.incarnation() == term.incarnation())
-                .filter(_ -> reason == Happening.CRASHED || reason == Happening.EVICTED)
+    private static String evidence(Optional<RemovalRecord> record, Happening reason) {
+        return record.filter(_ -> reason == Happening.CRASHED || reason == Happening.EVICTED)
                 .map(removal -> ": " + RemovalReason.of(GroupResource.removal(removal, false)))
                 .orElse("");
     }

@@ -78,6 +78,7 @@ final class MemberPods {
                         List.of(
                                 new ContainerInfo.PortInfo("http", httpPort, "TCP"),
                                 new ContainerInfo.PortInfo("dns", 53, "UDP")))),
+                Optional.empty(),
                 false,
                 false,
                 PodInfo.LeadInfo.NONE,
@@ -105,6 +106,7 @@ final class MemberPods {
                 pod.wayIn(),
                 pod.memberContainers(),
                 pod.containers(),
+                Optional.empty(),
                 pod.leadsWhenReady(),
                 pod.drained(),
                 pod.lead(),
@@ -132,6 +134,7 @@ final class MemberPods {
                 pod.wayIn(),
                 pod.memberContainers(),
                 pod.containers(),
+                Optional.empty(),
                 pod.leadsWhenReady(),
                 pod.drained(),
                 pod.lead(),
