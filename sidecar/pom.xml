@@ -32,6 +32,33 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>${exec-plugin.version}</version>
+        <configuration><executable>${project.basedir}/launcher/build</executable></configuration>
+        <executions>
+          <execution>
+            <id>launcher-for-tests</id><phase>process-test-classes</phase><goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <arguments><argument>--sanitize</argument><argument>${project.build.testOutputDirectory}/gm-launcher</argument></arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>launcher-beside-the-jar</id><phase>package</phase><goals><goal>exec</goal></goals>
+            <configuration>
+              <arguments><argument>--if-possible</argument><argument>${project.build.directory}/gm-launcher</argument></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <gm.launcher>${project.build.testOutputDirectory}/gm-launcher</gm.launcher>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>

@@ -37,6 +37,8 @@ void event_read(const char *line, struct self *self) {
     self->token = number(line, "incarnation");
     self->terminate_at = same_clock ? number(line, "terminateAtBoottimeNanos") : 0;
     self->kill_at = same_clock ? number(line, "killAtBoottimeNanos") : 0;
+    self->stop_signal = (int)number(line, "stopSignal");
+    self->only_first = strncmp(value(line, "stopFirst"), "true", 4) == 0;
     string(line, "acknowledge", self->receipt, sizeof self->receipt);
     string(line, "namespace", self->namespace, sizeof self->namespace);
     string(line, "group", self->group, sizeof self->group);

@@ -5,11 +5,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/signalfd.h>
 #include <sys/types.h>
 
 #define MILLIS INT64_C(1000000)
 #define SECONDS (1000 * MILLIS)
 #define NEVER INT64_MAX
+#define NO_EXIT_CODE (-1)
 
 enum {
     EXIT_USAGE = 2,
@@ -36,6 +38,17 @@ void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 // Exits, and says what failed with errno.
 _Noreturn void fail(const char *what);
 
+// ---- events.c
+
+// Blocks all signals, and returns the file from which they are read instead.
+int events_open(void);
+
+// Takes one signal at a time, so that a flood can't delay a deadline. False if there is none.
+bool events_next_signal(int signals, struct signalfd_siginfo *info);
+
+// Waits for a signal, for one of the sockets, or until the time.
+void events_await(int signals, const struct pollfd sockets[2], int64_t until);
+
 // ---- install.c
 
 // Copies this program.
@@ -49,7 +62,10 @@ struct self {
     int64_t token;
     // 0 unless the member leads, and the sidecar gives deadlines by our clock
     int64_t terminate_at;
+    // the same, but a command that has lost the lead may get a grace time by it
     int64_t kill_at;
+    int stop_signal;
+    bool only_first;
     // empty unless the sidecar waits for an acknowledgement
     char receipt[17];
     char namespace[256];
@@ -107,19 +123,69 @@ void reader_close(int64_t token);
 
 // ---- processes.c
 
-// Finds a program as the container runtime would. NULL if there is none.
+// Finds a program as a shell would. NULL if there is none.
 char *processes_find(const char *name);
 
-// Starts the command in a process group of its own. Returns its pid, which is also that of the group.
-pid_t processes_start(const char *program, char **arguments);
+// Returns the pid, or -1 with errno.
+pid_t processes_start(const char *program, char **arguments, bool in_own_group);
 
-// Signals all descendants of the launcher. Returns false if it has no right to signal one of them.
-bool processes_signal(pid_t group, int signal);
+// Passes a signal on, and says so if that is not allowed.
+void processes_pass(pid_t pid, int signal);
+
+// These signal all descendants of the launcher, or only its children. They return false if one of them may not be signalled.
+// group is that of the command if it has its own, and otherwise 0.
+bool processes_ask(pid_t group, int signal, bool only_children);
+bool processes_kill(pid_t group);
+
+// Whether all processes that were asked last have ended.
+bool processes_asked_have_ended(void);
+
+// Writes the pids of the descendants, as far as they fit.
+void processes_name(char *text, size_t size);
+
+// Collects this child if it has ended, and sets its exit_code.
+bool processes_has_ended(pid_t child, int *exit_code);
 
 // Collects ended processes, and sets exit_code if the command is among them. Returns whether any process is left.
 bool processes_reap(pid_t command, int *exit_code);
 
-// ---- supervisor.c
+// ---- run.c
+
+enum phase { STANDBY, RUNNING, TERMINATING, KILLING };
+
+struct run {
+    enum phase phase;
+    pid_t pid;
+    pid_t group;
+    int exit_code;
+    int stop_signal;
+    bool only_first;
+    int64_t terminate_at;
+    int64_t kill_at;
+    // whether the last signals were refused for a process
+    bool forbidden;
+};
+
+// The pid is -1 if that fails.
+void run_start(struct run *run, const char *program, char **arguments, bool in_own_group);
+
+void run_stop(struct run *run);
+
+// Sends the signals that are due for a run that is being stopped.
+void run_advance(struct run *run);
+
+// Returns whether any process is left.
+bool run_reap(struct run *run);
+
+// When the next signals are due.
+int64_t run_due(const struct run *run);
+
+// ---- pod.c
 
 // Runs the command whenever the member leads. Returns the launcher's exit code.
-int supervise(int port, const char *program, char **arguments);
+int run_in_pod(int port, const char *program, char **arguments);
+
+// ---- machine.c
+
+// Runs the command once, as the agent at the other end of the socket says.
+_Noreturn void run_for_agent(int socket, char **command);

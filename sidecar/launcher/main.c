@@ -1,4 +1,5 @@
-// gm-launcher: the first process of a container with the annotation groupmembership.io/run: while-leader.
+// gm-launcher: the parent of each command that an agent runs, and the first process of a container with the annotation
+// groupmembership.io/run: while-leader.
 #include "launcher.h"
 
 #include <stdio.h>
@@ -24,8 +25,11 @@ static int run(int port, char **command) {
     if (setenv("GM_AGENT", agent, 1) != 0) {
         fail("can't set the command's environment");
     }
-    return supervise(port, program, command);
+    return run_in_pod(port, program, command);
 }
+
+// for build --sanitize: the launcher frees nothing before it exits
+const char *__asan_default_options(void) { return "detect_leaks=0"; }
 
 int main(int count, char **arguments) {
     if (count == 3 && strcmp(arguments[1], "--install") == 0) {
@@ -36,8 +40,12 @@ int main(int count, char **arguments) {
         && strcmp(arguments[3], "--") == 0) {
         return run(port_of(arguments[2]), arguments + 4);
     }
-    fputs("Usage: gm-launcher --port PORT -- COMMAND   run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
-          "       gm-launcher --install FILE           copy this program\n",
+    if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
+        run_for_agent(atoi(arguments[2]), arguments + 4);
+    }
+    fputs("Usage: gm-launcher --port PORT -- COMMAND      run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
+          "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"
+          "       gm-launcher --install FILE              copy this program\n",
           stderr);
     return EXIT_USAGE;
 }

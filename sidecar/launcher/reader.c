@@ -61,7 +61,7 @@ void reader_follow(struct self *self) {
     }
     if (now() >= due_at(&stream, SILENCE_LIMIT)) {
         char line[LINE_SIZE];
-        snprintf(line, sizeof line, "GET /v1/self?watch=true&reader=%s&started=%" PRId64, name, started);
+        snprintf(line, sizeof line, "GET /v1/self?watch=true&launcher=true&reader=%s&started=%" PRId64, name, started);
         call_open(&stream, port, line);
     }
     request_pending = false;

@@ -16,7 +16,7 @@ import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.command.CommandProcesses;
+import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.command.Launch;
 import io.groupmembership.sidecar.command.PerShard;
 import io.groupmembership.sidecar.command.Supervision;
@@ -97,8 +97,17 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
     Optional<String> describeApplication() {
         ApplicationState application = board.application();
         application.hasRole(options.role());
+        application.stopsWith(options.stop());
         options.perShard().ifPresent(application::runsPerShard);
-        if (options.perShard().isPresent() && !CommandProcesses.areAllFound()) {
+        boolean startsProcesses = !options.command().isEmpty()
+                || options.check()
+                        .filter(check -> check.target() instanceof CheckOptions.Target.Command)
+                        .isPresent();
+        Optional<String> unable = startsProcesses ? Child.prepare() : Optional.empty();
+        if (unable.isPresent()) {
+            return unable;
+        }
+        if (options.perShard().isPresent() && !Child.isAlwaysFound()) {
             return Optional.of("--per-shard: requires Linux with /proc, to find all processes of the command");
         }
         if (options.whileLeader().isEmpty()) {
@@ -106,7 +115,7 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         }
         WhileLeader.Options whileLeader = options.whileLeader().get();
         boolean hasCommand = !options.command().isEmpty();
-        if (hasCommand && !CommandProcesses.areAllFound()) {
+        if (hasCommand && !Child.isAlwaysFound()) {
             return Optional.of("--while-leader: requires Linux with /proc, to find all processes of the command");
         }
         // a sidecar that exits would only be started again
@@ -136,7 +145,12 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         if (options.command().isEmpty()) {
             return Supervision.WITHOUT_COMMAND;
         }
-        Launch launch = new Launch(options.memberName(), options.command(), environment(), lines, errors);
+        Launch launch =
+                new Launch(options.memberName(), options.command(), environment(), options.stop(), lines, errors);
+        if ((options.perShard().isPresent() || options.whileLeader().isPresent()) && launch.leavesAContainer()) {
+            errors.say("warning: a container runs on if its client is killed, so two copies can run. End it with"
+                    + " --stop-command, such as 'docker rm -f NAME'");
+        }
         if (options.perShard().isPresent()) {
             return new PerShard(launch, options.perShard().get(), board, stop, ended);
         }

@@ -8,6 +8,7 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.command.OnFence;
 import io.groupmembership.sidecar.command.WhileLeader;
+import io.groupmembership.sidecar.member.StopMethod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param keep whether the nodes readmit a removed member without an agent when it answers
  * @param whileLeader present if the application runs only on the leader. In a pod, a launcher runs it
  * @param perShard the stop time, if the command runs once for each shard
+ * @param stop how the command of a leader or of a shard is stopped
  * @param command the child process to run once the member has joined; empty if there is none
  */
 record AgentOptions(
@@ -58,6 +60,7 @@ record AgentOptions(
         Optional<WhileLeader.Options> whileLeader,
         Optional<Duration> perShard,
         Optional<CheckOptions> check,
+        StopMethod stop,
         List<String> command) {
     /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */
     public boolean joinsOnceOnly() {

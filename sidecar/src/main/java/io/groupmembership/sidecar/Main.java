@@ -32,8 +32,8 @@ public final class Main {
         Usage: gm join GROUP [--id ID] [options] [-- COMMAND [ARGUMENT...]]
 
         Joins a group, and stays in it until this process ends. With a COMMAND: starts it once the
-        membership is confirmed, passes SIGTERM, SIGINT and SIGHUP on to it, leaves when it ends, and
-        returns its exit code. With --while-leader, the COMMAND runs on one member at a time. Arguments
+        membership is confirmed, passes signals on to it, leaves when it ends, and returns its exit
+        code. With --while-leader, the COMMAND runs on one member at a time. Arguments
         override environment variables.
 
           --group GROUP                 the same as the argument GROUP                 GM_GROUP
@@ -93,7 +93,6 @@ public final class Main {
                                         lead, with GM_FENCING_TOKEN. End all its
                                         processes before another member leads, and
                                         stand by again
-          --stop-time DURATION          between SIGTERM and SIGKILL (default: 2s)      GM_STOP_TIME
           --or-skip                     for cron: run the COMMAND once if this member
                                         leads at once, otherwise exit with 75
           --hold DURATION               with --or-skip: keep the lead at least this
@@ -104,6 +103,16 @@ public final class Main {
                                         256 at most, with GM_SHARD and GM_FENCING_TOKEN.
                                         End all its processes before the shard moves,
                                         within --stop-time. Restart it if it exits
+
+        How the COMMAND of a leader or of a shard is stopped:
+          --stop-signal NAME            asks it to end (default: TERM)                 GM_STOP_SIGNAL
+          --stop-target all|first       which processes get that signal. first: the    GM_STOP_TARGET
+                                        others only after it has ended (default: all)
+          --stop-time DURATION          between the signal and SIGKILL (default: 2s)   GM_STOP_TIME
+          --stop-grace DURATION         a longer time for planned stops, such as a     GM_STOP_GRACE
+                                        drain, while the lease is renewed
+          --stop-command COMMAND        a shell command that runs after each stop, to
+                                        end work elsewhere, such as a container
 
         Only while the application works:
           --check URL|COMMAND           the member is ready, and can lead, only while  GM_CHECK

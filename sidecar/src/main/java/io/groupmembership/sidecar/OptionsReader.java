@@ -53,6 +53,10 @@ final class OptionsReader {
             Map.entry("--while-leader", "GM_WHILE_LEADER"),
             Map.entry("--per-shard", ""),
             Map.entry("--stop-time", "GM_STOP_TIME"),
+            Map.entry("--stop-signal", "GM_STOP_SIGNAL"),
+            Map.entry("--stop-target", "GM_STOP_TARGET"),
+            Map.entry("--stop-grace", "GM_STOP_GRACE"),
+            Map.entry("--stop-command", ""),
             Map.entry("--or-skip", ""),
             Map.entry("--hold", ""),
             Map.entry("--check", "GM_CHECK"),
@@ -230,6 +234,8 @@ final class OptionsReader {
                 whileLeader(mode.get()),
                 perShard(mode.get()),
                 applicationCheck(mode.get()),
+                new SupervisionOptions(this)
+                        .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
                 command);
     }
 

@@ -2,9 +2,11 @@ package io.groupmembership.sidecar;
 
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.command.WhileLeader;
+import io.groupmembership.sidecar.member.StopMethod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,9 @@ record SupervisionOptions(OptionsReader given) {
     private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(50);
     private static final int MAX_FAILURES = 100;
 
+    /** It must fit into the launcher's first message. */
+    private static final int STOP_COMMAND_CHARACTERS = 2_000;
+
     /** The scheme, the host with its port, and the rest. */
     private static final Pattern URL = Pattern.compile("(\\w+)://([^/?#]*)(.*)", Pattern.DOTALL);
 
@@ -31,7 +36,13 @@ record SupervisionOptions(OptionsReader given) {
         if (!given.isSet("--while-leader")) {
             refuseWithout("--while-leader", "--or-skip");
             if (!given.isSet("--per-shard")) {
-                refuseWithout("--while-leader or --per-shard", "--stop-time");
+                refuseWithout(
+                        "--while-leader or --per-shard",
+                        "--stop-time",
+                        "--stop-signal",
+                        "--stop-target",
+                        "--stop-grace",
+                        "--stop-command");
             }
             return Optional.empty();
         }
@@ -51,6 +62,29 @@ record SupervisionOptions(OptionsReader given) {
             throw new UsageException("--per-shard: can't be combined with --while-leader");
         }
         return Optional.of(duration("--stop-time", STOP_TIME));
+    }
+
+    /** @param sharesCpuLimit as the webhook says of a pod */
+    StopMethod stopMethod(boolean hasCommand, boolean sharesCpuLimit) throws UsageException {
+        String name = given.valueOr("--stop-signal", "TERM");
+        StopSignal signal = StopSignal.named(name)
+                .orElseThrow(() -> new UsageException("--stop-signal: must be " + StopSignal.NAMES + ", not '"
+                        + OptionsReader.printable(name) + "'"));
+        String target = given.valueOr("--stop-target", "all");
+        if (!target.equals("all") && !target.equals("first")) {
+            throw new UsageException(
+                    "--stop-target: must be all or first, not '" + OptionsReader.printable(target) + "'");
+        }
+        if (!hasCommand) {
+            refuseWithout("a command after --", "--stop-command");
+        }
+        Optional<String> command = Optional.ofNullable(given.value("--stop-command"));
+        if (command.filter(text -> text.isBlank() || text.length() > STOP_COMMAND_CHARACTERS)
+                .isPresent()) {
+            throw new UsageException("--stop-command: must have 1 to " + STOP_COMMAND_CHARACTERS + " characters");
+        }
+        return new StopMethod(
+                signal, target.equals("first"), duration("--stop-grace", Duration.ZERO), command, sharesCpuLimit);
     }
 
     Optional<CheckOptions> check() throws UsageException {

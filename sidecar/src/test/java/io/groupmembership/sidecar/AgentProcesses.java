@@ -61,6 +61,7 @@ abstract class AgentProcesses {
                 "-XX:+UseSerialGC",
                 "-Xmx32m",
                 "--enable-native-access=ALL-UNNAMED",
+                "-Dgm.launcher=" + System.getProperty("gm.launcher"),
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.groupmembership.sidecar.Main",

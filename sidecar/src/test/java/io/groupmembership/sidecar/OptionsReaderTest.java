@@ -8,6 +8,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.command.OnFence;
+import io.groupmembership.sidecar.member.StopMethod;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,7 @@ class OptionsReaderTest {
                         java.util.Optional.empty(),
                         java.util.Optional.empty(),
                         java.util.Optional.empty(),
+                        StopMethod.USUAL,
                         List.of("./server", "--group", "other")));
         assertThat(options.memberName()).isEqualTo("prod/g/a");
     }

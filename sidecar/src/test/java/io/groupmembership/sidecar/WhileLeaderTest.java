@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,7 +104,7 @@ class WhileLeaderTest extends AgentProcesses {
         view("a", false, true, 20);
         awaitOut("token 20");
         assertThat(said()).contains("stopped payments/a token 17\n");
-        assertThat(errors()).isEmpty();
+        assertThat(errors()).isEqualTo("gm join: token 17: the command has not ended in time, and got SIGKILL\n");
     }
 
     @Test
@@ -127,7 +126,7 @@ class WhileLeaderTest extends AgentProcesses {
 
     @ParameterizedTest
     @ValueSource(strings = {"STOP", "KILL"})
-    void theKeeperEndsAllProcessesOfAnAgentThatGets(String signal) throws Exception {
+    void theLauncherEndsAllProcessesOfAnAgentThatGets(String signal) throws Exception {
         node.onJoin(
                 Answer.of(201, FakeNode.joined(17, 3).replace("5000", "50").replace("\"misses\":3", "\"misses\":99")));
         Process agent = agent("--while-leader", "--stop-time", "1s", "--", "sh", "-c", STUBBORN);
@@ -165,7 +164,7 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     @Test
-    void theKeeperSurvivesASignalToTheAgentsProcessGroup() throws Exception {
+    void theLauncherSurvivesASignalToTheAgentsProcessGroup() throws Exception {
         prefix = List.of("setsid");
         Process agent = standby("--stop-time 200ms", STUBBORN);
         lead();
@@ -180,18 +179,16 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     @Test
-    void aCommandIsStoppedIfItsKeeperIsKilled() throws Exception {
-        Process agent = standby("", "echo pid $$; exec sleep 60");
+    void aCommandIsStoppedIfItsLauncherIsKilled() throws Exception {
+        Process agent = standby("", STUBBORN);
         lead();
-        awaitProcesses(1);
+        awaitProcesses(2);
 
-        agent.children()
-                .filter(child -> child.info().commandLine().orElse("").contains("gm-keeper"))
-                .forEach(ProcessHandle::destroyForcibly);
+        agent.children().forEach(ProcessHandle::destroyForcibly);
 
         awaitAmendment(GIVE_UP);
         assertThat(commandProcesses()).isEmpty();
-        assertThat(errors()).contains("gm-keeper can't guard it");
+        assertThat(errors()).contains("killing the command, because its launcher has ended");
     }
 
     @Test
@@ -200,9 +197,13 @@ class WhileLeaderTest extends AgentProcesses {
         lead();
         awaitProcesses(2);
 
-        commandProcesses().stream()
-                .filter(process -> process.parent().equals(Optional.of(agent.toHandle())))
-                .forEach(ProcessHandle::destroyForcibly);
+        String started = said().lines()
+                .filter(line -> line.startsWith("started"))
+                .findFirst()
+                .orElseThrow();
+        ProcessHandle.of(Long.parseLong(started.replaceAll(".* pid ", "")))
+                .orElseThrow()
+                .destroyForcibly();
 
         assertThat(exitCode(agent)).isEqualTo(137);
         assertThat(commandProcesses()).isEmpty();

@@ -131,7 +131,11 @@ public sealed interface InjectionDecision {
                 options.passesThrough(),
                 options.whileLeader(),
                 annotations,
-                Stream.of(notReadyWarning(key, cluster), startupWarning(options), stopTimeWarning)
+                Stream.of(
+                                notReadyWarning(key, cluster),
+                                startupWarning(options),
+                                stopTimeWarning,
+                                options.whileLeader().flatMap(_ -> StopAnnotations.warning(pod)))
                         .flatMap(Optional::stream)
                         .toList());
     }

@@ -40,7 +40,7 @@ record MemberOptions(
         Optional<WhileLeader> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
     private static final List<String> KNOWN = Stream.concat(
-                    CheckAnnotations.KEYS.stream(),
+                    Stream.concat(CheckAnnotations.KEYS.stream(), StopAnnotations.KEYS.stream()),
                     Stream.of(
                             MemberPod.CLUSTER_ANNOTATION,
                             MemberPod.CONTAINERS_ANNOTATION,
@@ -52,8 +52,8 @@ record MemberOptions(
                             MemberPod.PORT_ANNOTATION,
                             MemberPod.READINESS_ANNOTATION,
                             MemberPod.RUN_ANNOTATION,
-                            MemberPod.STARTUP_ANNOTATION,
-                            MemberPod.STOP_TIME_ANNOTATION))
+                            MemberPod.STARTUP_ANNOTATION))
+            .sorted()
             .toList();
 
     static MemberOptions read(Pod pod) throws RefusedException {

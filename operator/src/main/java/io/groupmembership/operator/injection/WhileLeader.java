@@ -42,6 +42,7 @@ public record WhileLeader(
         settings.put(MemberPod.WHILE_LEADER_VARIABLE, "true");
         Optional<Duration> stopTime = DurationAnnotation.read(annotations, STOP_TIME_ANNOTATION);
         stopTime.ifPresent(time -> settings.put("GM_STOP_TIME", DurationAnnotation.text(time)));
+        settings.putAll(StopAnnotations.settings(pod));
         CheckAnnotations check = CheckAnnotations.read(pod);
         settings.putAll(check.settings());
         return Optional.of(new WhileLeader(MemberPod.memberContainers(pod), stopTime, settings, check.ca()));
@@ -49,8 +50,10 @@ public record WhileLeader(
 
     private static void refuseOptions(Map<String, String> annotations) throws RefusedException {
         String phrase = " requires the annotation " + RUN_ANNOTATION + ": " + VALUE;
-        if (annotations.containsKey(STOP_TIME_ANNOTATION)) {
-            throw new RefusedException(Reason.INVALID_ANNOTATION, "annotation " + STOP_TIME_ANNOTATION + phrase);
+        for (String key : StopAnnotations.KEYS) {
+            if (annotations.containsKey(key)) {
+                throw new RefusedException(Reason.INVALID_ANNOTATION, "annotation " + key + phrase);
+            }
         }
         for (String key : CheckAnnotations.KEYS) {
             if (annotations.containsKey(key)) {

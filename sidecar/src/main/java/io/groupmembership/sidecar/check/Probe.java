@@ -7,15 +7,17 @@ import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
-import io.groupmembership.sidecar.command.CommandProcesses;
+import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.member.ErrorLines;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
 
 /** One look at the application, within a time limit. */
@@ -75,25 +77,21 @@ public interface Probe {
 
     private static void command(String script, Map<String, String> environment, Duration limit)
             throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script)
-                .redirectInput(new File("/dev/null"))
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().putAll(environment);
-        CommandProcesses processes = CommandProcesses.start(builder, CommandProcesses.newMark());
-        Process shell = processes.first();
+        Child shell = Child.start(
+                List.of("/bin/sh", "-c", "exec </dev/null >/dev/null 2>&1\n" + script), environment, Duration.ZERO);
+        int exitCode;
         try {
-            if (!shell.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException("the check's command has not ended within " + Durations.text(limit.toMillis()));
-            }
+            exitCode = shell.exit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the check's command has not ended within " + Durations.text(limit.toMillis()));
         } finally {
-            if (shell.isAlive()) {
-                processes.kill();
-            }
+            shell.end(Duration.ZERO);
         }
-        if (shell.exitValue() != 0) {
-            throw new IOException("the check's command exited with " + shell.exitValue()
-                    + (shell.exitValue() == 127 ? ": not found. A URL begins with http://, https:// or tcp://" : ""));
+        if (exitCode != 0) {
+            throw new IOException("the check's command exited with " + exitCode
+                    + (exitCode == Child.CANNOT_START
+                            ? ": not found. A URL begins with http://, https:// or tcp://"
+                            : ""));
         }
     }
 }

@@ -1,9 +1,7 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.member.ExitCode;
-import io.groupmembership.sidecar.member.MemberState;
 import io.groupmembership.sidecar.member.Self;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
@@ -12,15 +10,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
 /**
  * Runs the command once for each shard of the member, on a thread of its own.
  *
- * <p>All processes share one deadline and one keeper. If the lease is not renewed in time, they are all stopped, and
- * start again once it is. A shard is released only when none of its processes is left. SIGHUP goes to the commands; the
- * other signals stop them, and end the agent.
+ * <p>If the lease is not renewed in time, all commands are stopped, and start again once it is. A shard is released only
+ * when none of its processes is left. SIGTERM and SIGINT stop the commands, and end the agent; other signals go to the
+ * commands.
  */
 public final class PerShard implements Supervision {
     static final int MAX_SHARDS = 256;
@@ -32,7 +31,7 @@ public final class PerShard implements Supervision {
     private final StatusBoard board;
     private final ShardRuns runs;
     private final Thread thread;
-    private final AtomicBoolean hungUp = new AtomicBoolean();
+    private final Set<Signals> toPass = ConcurrentHashMap.newKeySet();
     private volatile OptionalInt endRequest = OptionalInt.empty();
     private volatile boolean processesLeft = true;
 
@@ -54,79 +53,56 @@ public final class PerShard implements Supervision {
         try {
             while (true) {
                 long version = board.version();
-                if (endRequest.isPresent()) {
-                    processesLeft = !runs.isEmpty();
+                runs.collect();
+                if (runs.hasFailed()) {
+                    endRequest = OptionalInt.of(ExitCode.REFUSED);
+                }
+                if (endRequest.isPresent() && runs.isEmpty()) {
+                    processesLeft = runs.hasFailed();
                     return endRequest.getAsInt();
                 }
-                Self self = board.now();
-                Long endsNanos = self.leaseEndsNanos();
-                if (endsNanos != null
-                        && !new CommandDeadline(endsNanos, board.application().stopTime()).isStopping(self.atNanos())) {
-                    runTerm(self.incarnation(), endsNanos);
+                for (Signals signal : List.copyOf(toPass)) {
+                    toPass.remove(signal);
+                    runs.pass(signal);
                 }
-                board.awaitNews(version, IDLE.toNanos());
+                board.awaitNews(version, Math.min(step(), runs.dueNanos()));
             }
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            // the keeper ends the commands when the agent exits
+        } catch (InterruptedException | RuntimeException e) {
+            // the launchers end the commands when the agent exits
             launch.errors().say("the agent failed: " + e);
             return ExitCode.REFUSED;
         }
     }
 
-    /** Runs the commands for as long as the lease is renewed in time, and returns when they have ended. */
-    private void runTerm(long incarnation, long leaseEndsNanos) throws IOException, InterruptedException {
-        Keeper keeper = new Keeper(stopTime, runs.markPrefix());
-        KeptDeadline deadline = new KeptDeadline(board, launch.errors(), keeper, leaseEndsNanos);
-        while (step(incarnation, deadline)) {
-            if (hungUp.getAndSet(false)) {
-                runs.pass(Signals.HUP);
-            }
-        }
-        // after a removal, the next owners may have started
-        MemberState state = board.now().state();
-        long killAtNanos = state == MemberState.REMOVED || state == MemberState.LEFT
-                ? board.nanos()
-                : deadline.killAtIfStoppedNow();
-        runs.stopAllBut(List.of(), deadline.stopAll(killAtNanos), killAtNanos);
-        runs.awaitStops();
-        if (runs.isEmpty()) {
-            keeper.release();
-        } else {
-            endRequest = OptionalInt.of(ExitCode.REFUSED);
-        }
-        board.wake();
-    }
-
-    /** Starts and stops what is due, and waits for news. Returns false if no command may run any more. */
-    private boolean step(long incarnation, KeptDeadline deadline) throws InterruptedException {
-        long version = board.version();
-        boolean mayGoOn = runs.collect() && endRequest.isEmpty();
-        Optional<Ownership.Answer> answer = board.shards().supervise(incarnation, MAX_SHARDS, runs.grants());
+    /** Starts and stops what is due. Returns the time until the next start. */
+    private long step() {
         Self self = board.now();
-        Long endsNanos = self.leaseEndsNanos();
-        if (!mayGoOn
-                || answer.isEmpty()
-                || self.incarnation() != incarnation
-                || endsNanos == null
-                || !deadline.extend(endsNanos)) {
-            return false;
+        OptionalInt ending = endRequest;
+        runs.follow(self);
+        Optional<Ownership.Answer> answer = ending.isEmpty() && self.leaseEndsNanos() != null
+                ? board.shards().supervise(self.incarnation(), MAX_SHARDS, runs.grants())
+                : Optional.empty();
+        boolean isPlanned = answer.isPresent() || ending.equals(OptionalInt.of(ExitCode.LEFT));
+        runs.stopAllBut(
+                answer.map(Ownership.Answer::shards).orElse(List.of()),
+                isPlanned ? launch.stop().grace() : Duration.ZERO);
+        if (answer.isEmpty() || !Run.mayStart(self, board.application().stopTime())) {
+            return IDLE.toNanos();
         }
-        runs.stopAllBut(answer.get().shards(), false, deadline.killAtIfStoppedNow());
         try {
-            long dueNanos = runs.startOne(answer.get(), incarnation);
-            board.awaitNews(version, Math.min(dueNanos, deadline.leftNanos()));
+            return Math.min(IDLE.toNanos(), runs.startOne(answer.get(), self));
         } catch (IOException e) {
             endRequest = OptionalInt.of(launch.failed(e));
+            return 0;
         }
-        return true;
     }
 
     @Override
     public OptionalInt signalled(Signals signal) {
-        if (signal == Signals.HUP) {
-            hungUp.set(true);
-        } else {
+        if (signal == Signals.TERM || signal == Signals.INT) {
             endRequest = OptionalInt.of(ExitCode.LEFT);
+        } else {
+            toPass.add(signal);
         }
         board.wake();
         return OptionalInt.empty();

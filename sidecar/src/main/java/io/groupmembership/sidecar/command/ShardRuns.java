@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.command;
 
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.member.Self;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,9 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a member's shards. One that ends by itself starts again after a pause, which doubles while it keeps
@@ -23,63 +22,44 @@ final class ShardRuns {
     private static final long SHORTEST_PAUSE_NANOS = 1_000_000_000L;
     private static final long LONGEST_PAUSE_NANOS = 30_000_000_000L;
 
-    /** The last five digits of a mark are the shard. */
-    private static final long MARKS = 100_000;
-
-    private static final class Run {
-        private final Grant grant;
-        private final ChildCommand command;
-        private final long startedNanos;
-
-        /** Completes with the processes that have survived SIGKILL. */
-        private @Nullable CompletableFuture<Set<ProcessHandle>> stop;
-
-        Run(Grant grant, ChildCommand command, long startedNanos) {
-            this.grant = grant;
-            this.command = command;
-            this.startedNanos = startedNanos;
-        }
-
-        boolean hasExited() {
-            return !command.processes().first().isAlive();
-        }
-    }
+    private record Started(Grant grant, long incarnation, Run run, long startedNanos) {}
 
     private record Pause(long nanos, long endNanos) {}
 
     private final Launch launch;
     private final StatusBoard board;
-    private final long markPrefix = CommandProcesses.newMark() / MARKS;
-    private final Map<Integer, Run> runs = new TreeMap<>();
+    private final Map<Integer, Started> runs = new TreeMap<>();
     private final Map<Grant, Pause> pauses = new HashMap<>();
+    private Set<Grant> wanted = Set.of();
+    private boolean failed;
 
     ShardRuns(Launch launch, StatusBoard board) {
         this.launch = launch;
         this.board = board;
     }
 
-    /** What the marks of all runs begin with. */
-    long markPrefix() {
-        return markPrefix;
-    }
-
     boolean isEmpty() {
         return runs.isEmpty();
     }
 
-    /** The grants that may still have a process. */
-    Set<Grant> grants() {
-        return runs.values().stream().map(run -> run.grant).collect(Collectors.toSet());
+    /** Whether some work could not be stopped. No shard may be released after that. */
+    boolean hasFailed() {
+        return failed;
     }
 
-    /** Starts one, so that the deadline is checked between any two. Returns the time until the next one is due. */
-    long startOne(Ownership.Answer answer, long incarnation) throws IOException {
+    /** The grants that may still have a process. */
+    Set<Grant> grants() {
+        return runs.values().stream().map(Started::grant).collect(Collectors.toSet());
+    }
+
+    /** Starts one, so that the others are looked after in between. Returns the time until the next one is due. */
+    long startOne(Ownership.Answer answer, Self self) throws IOException {
         long dueNanos = Long.MAX_VALUE;
         for (Grant grant : answer.shards()) {
             if (!runs.containsKey(grant.shard())) {
                 Pause pause = pauses.get(grant);
                 if (pause == null || pause.endNanos - board.nanos() <= 0) {
-                    start(grant, answer.count(), incarnation);
+                    start(grant, answer.count(), self);
                     return 0;
                 }
                 dueNanos = Math.min(dueNanos, pause.endNanos - board.nanos());
@@ -88,102 +68,85 @@ final class ShardRuns {
         return dueNanos;
     }
 
-    private void start(Grant grant, int count, long incarnation) throws IOException {
-        ChildCommand command = launch.start(
-                Map.of(
-                        "GM_SHARD", Integer.toString(grant.shard()),
-                        "GM_SHARD_COUNT", Integer.toString(count),
-                        "GM_FENCING_TOKEN", Long.toString(grant.token()),
-                        "GM_INCARNATION", Long.toString(incarnation)),
-                markPrefix * MARKS + grant.shard(),
-                _ -> board.wake());
-        runs.put(grant.shard(), new Run(grant, command, board.nanos()));
-        launch.lines().say("started " + name(grant) + " pid " + command.pid());
-    }
-
-    private String name(Grant grant) {
-        return launch.memberName() + " shard " + grant.shard() + " token " + grant.token();
+    private void start(Grant grant, int count, Self self) throws IOException {
+        Map<String, String> variables = Map.of(
+                "GM_SHARD", Integer.toString(grant.shard()),
+                "GM_SHARD_COUNT", Integer.toString(count),
+                "GM_FENCING_TOKEN", Long.toString(grant.token()),
+                "GM_INCARNATION", Long.toString(self.incarnation()));
+        try {
+            Run run = new Run(
+                    launch,
+                    board,
+                    "shard " + grant.shard() + " token " + grant.token(),
+                    variables,
+                    Objects.requireNonNull(self.leaseEndsNanos()));
+            runs.put(grant.shard(), new Started(grant, self.incarnation(), run, board.nanos()));
+        } catch (Launched.TooLate e) {
+            // it starts with the next lease
+        }
     }
 
     void pass(Signals signal) {
-        runs.values().forEach(run -> launch.pass(run.command, signal));
+        runs.values().forEach(started -> started.run.pass(signal));
     }
 
-    /** Also ends what is left of commands that have exited. Returns at once. */
-    void stopAllBut(List<Grant> wanted, boolean wereAsked, long killAtNanos) {
-        Set<Grant> kept = Set.copyOf(wanted);
-        pauses.keySet().retainAll(kept);
-        List<Run> due = runs.values().stream()
-                .filter(run -> run.stop == null && (run.hasExited() || !kept.contains(run.grant)))
-                .toList();
-        if (due.isEmpty()) {
-            return;
-        }
-        CompletableFuture<Set<ProcessHandle>> stop = new CompletableFuture<>();
-        for (Run run : due) {
-            run.stop = stop;
-            if (kept.contains(run.grant)) {
-                pause(run);
+    /** Gives each run the member's lease. After a removal, the next owners may have started. */
+    void follow(Self self) {
+        Long endsNanos = self.leaseEndsNanos();
+        for (Started started : runs.values()) {
+            if (endsNanos == null || self.incarnation() != started.incarnation) {
+                started.run.kill();
+            } else {
+                started.run.extend(endsNanos);
             }
         }
-        List<CommandProcesses> processes =
-                due.stream().map(run -> run.command.processes()).toList();
-        Thread.ofPlatform().name("stop").daemon().stackSize(512 * 1024).start(() -> {
-            try {
-                stop.complete(CommandProcesses.end(processes, wereAsked, killAtNanos));
-            } catch (InterruptedException | RuntimeException e) {
-                stop.completeExceptionally(e);
-            }
-            board.wake();
-        });
     }
 
-    private void pause(Run run) {
-        Pause before = pauses.get(run.grant);
-        long nanos = before == null || board.nanos() - run.startedNanos > LONGEST_PAUSE_NANOS
+    /** Also stops the runs that can't go on. Returns at once. */
+    void stopAllBut(List<Grant> grants, Duration grace) {
+        wanted = Set.copyOf(grants);
+        pauses.keySet().retainAll(wanted);
+        if (runs.values().stream().anyMatch(started -> started.run.isOverdue())) {
+            launch.errors().say(Launch.TOO_LATE);
+        }
+        for (Started started : runs.values()) {
+            if (started.run.isOver()) {
+                started.run.stop(Duration.ZERO);
+            } else if (!wanted.contains(started.grant)) {
+                started.run.stop(grace);
+            }
+        }
+    }
+
+    long dueNanos() {
+        return runs.values().stream()
+                .mapToLong(started -> started.run.dueNanos())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Forgets the runs that have ended. */
+    void collect() {
+        for (Started started : List.copyOf(runs.values())) {
+            started.run.end().ifPresent(end -> {
+                runs.remove(started.grant.shard());
+                failed |= end.failure().isPresent();
+                if (!failed && started.run.hasExitedByItself() && wanted.contains(started.grant)) {
+                    pause(started, end.exitCode());
+                }
+            });
+        }
+    }
+
+    private void pause(Started started, int exitCode) {
+        Pause before = pauses.get(started.grant);
+        long nanos = before == null || board.nanos() - started.startedNanos > LONGEST_PAUSE_NANOS
                 ? SHORTEST_PAUSE_NANOS
                 : Math.min(2 * before.nanos, LONGEST_PAUSE_NANOS);
-        pauses.put(run.grant, new Pause(nanos, board.nanos() + nanos));
+        pauses.put(started.grant, new Pause(nanos, board.nanos() + nanos));
         launch.errors()
-                .say("the command of shard " + run.grant.shard() + " has exited with "
-                        + run.command.processes().first().exitValue() + ": starting it again in "
-                        + Duration.ofNanos(nanos).toSeconds() + " s");
-    }
-
-    /** Forgets the runs that have ended. Returns false if a process could not be killed. */
-    boolean collect() {
-        List<Run> ended = runs.values().stream()
-                .filter(run -> run.stop != null && run.stop.isDone())
-                .toList();
-        boolean allGone = true;
-        for (Run run : ended) {
-            if (survivors(run).isEmpty()) {
-                runs.remove(run.grant.shard());
-                launch.lines().say("stopped " + name(run.grant));
-            } else {
-                allGone = false;
-            }
-        }
-        return allGone;
-    }
-
-    /** Call this after all runs were told to stop. Those that remain afterwards can't be killed. */
-    void awaitStops() {
-        List<Long> pids = runs.values().stream()
-                .flatMap(run -> survivors(run).stream())
-                .map(ProcessHandle::pid)
-                .distinct()
-                .sorted()
-                .toList();
-        if (!collect()) {
-            launch.errors()
-                    .say("can't kill the processes " + pids + " of the command: they hang, or belong to another user."
-                            + " The shards move when the lease has expired");
-        }
-    }
-
-    /** Waits for its stop, which has a time limit. */
-    private static Set<ProcessHandle> survivors(Run run) {
-        return Objects.requireNonNull(run.stop).join();
+                .say("the command of shard " + started.grant.shard() + " has exited with " + exitCode
+                        + ": starting it again in " + Duration.ofNanos(nanos).toSeconds() + " s");
     }
 }

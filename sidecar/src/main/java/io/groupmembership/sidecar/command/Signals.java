@@ -1,12 +1,10 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.protocol.lease.StopSignal;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -18,32 +16,33 @@ import java.util.function.Consumer;
  * warns about it, so this class uses reflection.
  */
 public enum Signals {
-    HUP(1, true),
-    INT(2, true),
-    TERM(15, true),
-    /** The member is fenced. */
-    USR1(onMac() ? 30 : 10, false),
-    /**
-     * The member is no longer fenced. Not SIGUSR2: it would end a command that does not handle it, just when all is
-     * well again, and Java uses it internally.
-     */
-    CONT(onMac() ? 19 : 18, false);
+    HUP(1),
+    INT(2),
+    TERM(15),
+    /** The agent also sends this when the member is fenced. */
+    USR1(onMac() ? 30 : 10),
+    USR2(onMac() ? 31 : 12),
+    WINCH(28),
+    /** The member is no longer fenced. Not SIGUSR2: it would end a command that does not handle it, just when all is well again. */
+    CONT(onMac() ? 19 : 18);
 
     private final int number;
-    private final boolean heard;
 
-    Signals(int number, boolean heard) {
+    Signals(int number) {
         this.number = number;
-        this.heard = heard;
     }
 
     private static boolean onMac() {
         return System.getProperty("os.name").startsWith("Mac");
     }
 
-    /** Whether this signal asks a process to end, so that the agent handles it. */
-    boolean isHeard() {
-        return heard;
+    int number() {
+        return number;
+    }
+
+    /** Whether it usually ends a process on purpose. The others are only passed on. */
+    boolean asksToEnd() {
+        return this == HUP || this == INT || this == TERM;
     }
 
     /** The exit code that shells report for a process that this signal has ended. */
@@ -52,7 +51,7 @@ public enum Signals {
     }
 
     /**
-     * Passes all signals that end processes to the listener, on a thread of the runtime, instead of the default action.
+     * Passes these signals, except SIGCONT, to the listener, on a thread of the runtime, instead of the default action.
      * Signals that were ignored when this process started (nohup) stay ignored.
      */
     public static void listen(Consumer<Signals> listener) {
@@ -60,7 +59,7 @@ public enum Signals {
             Class<?> signalClass = Class.forName("sun.misc.Signal");
             Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");
             for (Signals signal : values()) {
-                if (!signal.heard) {
+                if (signal == CONT) {
                     continue;
                 }
                 Object handler = Proxy.newProxyInstance(
@@ -85,32 +84,24 @@ public enum Signals {
         }
     }
 
-    /** Sends this signal to a process. */
-    @SuppressWarnings("restricted")
-    void send(long pid) throws IOException {
-        try {
-            Linker linker = Linker.nativeLinker();
-            MethodHandle kill = linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("kill"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-            int result = (int) kill.invokeExact((int) pid, number);
-            if (result != 0) {
-                throw new IOException("process " + pid + " no longer exists");
-            }
-        } catch (IOException e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IOException("can't send the signal " + name(), e);
+    /**
+     * Forwards this signal to the first process, unless a terminal has sent it there too: many programs abort at once at a
+     * second Ctrl-C.
+     *
+     * @param instead of SIGTERM
+     */
+    void passTo(Child command, StopSignal instead) {
+        if ((this != INT && this != WINCH)
+                || !isInForeground("self")
+                || !isInForeground(Long.toString(command.pid()))) {
+            command.signal(this == TERM ? instead.number() : number);
         }
     }
 
-    /**
-     * Whether this process is in the foreground of a terminal. Then Ctrl-C already reaches its children and must not be
-     * forwarded, because many programs abort at once at a second signal.
-     */
-    static boolean terminalSignalsChildren() {
+    /** Whether a process is in the foreground of a terminal. */
+    private static boolean isInForeground(String process) {
         try {
-            String stat = Files.readString(Path.of("/proc/self/stat"));
+            String stat = Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
             // after the command's name in parentheses: state, parent, process group, session, terminal, foreground
             // group
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", 7);

@@ -7,8 +7,8 @@ import java.util.OptionalInt;
  * leaves, and the agent exits with that code.
  */
 public interface Supervision {
-    /** Without a command, a signal ends the agent. */
-    Supervision WITHOUT_COMMAND = _ -> OptionalInt.of(0);
+    /** Without a command, a signal ends the agent if it asks for that. */
+    Supervision WITHOUT_COMMAND = signal -> signal.asksToEnd() ? OptionalInt.of(0) : OptionalInt.empty();
 
     OptionalInt signalled(Signals signal);
 
@@ -29,5 +29,5 @@ public interface Supervision {
     default void membershipEnded() throws InterruptedException {}
 
     /** The agent exits, and nothing must stop the command's remaining processes. */
-    default void dismiss() throws InterruptedException {}
+    default void dismiss() {}
 }

@@ -1,12 +1,15 @@
 package io.groupmembership.sidecar.command;
 
 import io.groupmembership.sidecar.member.ExitCode;
+import io.groupmembership.sidecar.member.MemberState;
 import io.groupmembership.sidecar.member.Readers;
 import io.groupmembership.sidecar.member.Self;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StopRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -17,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the command only while the member leads, on a thread of its own.
  *
  * <ol>
- *   <li>Stand by until the member leads. A signal ends the agent. A job for cron is skipped if another member leads.
- *   <li>Run the command as a reader with a promise ({@link LeaderRun}). Signals go to the command.
+ *   <li>Stand by until the member leads. SIGTERM and SIGINT end the agent. A job for cron is skipped if another member leads.
+ *   <li>Run the command as a reader with a promise ({@link Run}). Signals go to the command.
  *   <li>When no process is left, give the promise back, so that the next member can lead at once.
  *   <li>If the command was stopped, stand by again. If it has ended by itself, or was asked to end, so does the agent.
  * </ol>
@@ -46,11 +49,12 @@ public final class WhileLeader implements Supervision {
     private final long begunNanos = System.nanoTime();
 
     /** Guarded by this object, like the next one, so that a signal either reaches a run or prevents it. */
-    private @Nullable LeaderRun run;
+    private @Nullable Run run;
 
     private OptionalInt endRequest = OptionalInt.empty();
     private volatile boolean membershipEnded;
     private volatile boolean processesLeft;
+    private volatile boolean stopRequested;
 
     /** @param ended gets the agent's exit code, on a separate thread */
     public WhileLeader(Launch launch, Options options, StatusBoard board, StopRequest stop, IntConsumer ended) {
@@ -69,39 +73,30 @@ public final class WhileLeader implements Supervision {
         try {
             OptionalInt exitCode = OptionalInt.empty();
             while (exitCode.isEmpty()) {
-                // started while the member stands by, which shortens the handover
-                Keeper keeper = new Keeper(options.stopTime());
-                try {
-                    exitCode = standByAndRun(keeper);
-                } finally {
-                    if (!processesLeft) {
-                        keeper.release();
-                    }
-                }
+                exitCode = standByAndRun();
             }
             return exitCode.getAsInt();
         } catch (IOException e) {
             return launch.failed(e);
         } catch (InterruptedException | RuntimeException e) {
-            // the keeper ends the command when the agent exits
+            // the launcher ends the command when the agent exits
             launch.errors().say("the agent failed: " + e);
             return ExitCode.REFUSED;
         }
     }
 
     /** Returns empty if the member stands by again. */
-    private OptionalInt standByAndRun(Keeper keeper) throws IOException, InterruptedException {
+    private OptionalInt standByAndRun() throws IOException, InterruptedException {
         while (true) {
             long version = board.version();
             // first, so that a job is skipped if another member has led just before
-            boolean mayStart =
-                    LeaderRun.mayStart(board.now(), board.application().stopTime());
+            boolean mayStart = mayStart(board.now());
             OptionalInt end = endOfStandby();
             if (end.isPresent()) {
                 return end;
             }
             if (mayStart) {
-                return keeper.isKeeping() ? runOnce(keeper) : OptionalInt.empty();
+                return runOnce();
             }
             board.awaitNews(version, options.orSkip() ? nanosLeftOf(LEAD_LIMIT, begunNanos) : IDLE.toNanos());
         }
@@ -130,53 +125,98 @@ public final class WhileLeader implements Supervision {
         return OptionalInt.empty();
     }
 
-    private OptionalInt runOnce(Keeper keeper) throws IOException, InterruptedException {
+    private boolean mayStart(Self self) {
+        return self.leads() && Run.mayStart(self, board.application().stopTime());
+    }
+
+    private OptionalInt runOnce() throws IOException, InterruptedException {
         long startedNanos = System.nanoTime();
-        Optional<LeaderRun> started = start(keeper);
+        Readers.Reader reader = board.readers().open(READER, OptionalLong.empty());
+        Self lead = reader.answer().orElseThrow().self();
+        Optional<Run> started = Optional.empty();
+        try {
+            started = start(lead);
+        } finally {
+            if (started.isEmpty()) {
+                board.readers().close(READER);
+            }
+        }
         if (started.isEmpty()) {
-            board.readers().close(READER);
             return OptionalInt.empty();
         }
-        LeaderRun.Outcome outcome = started.get().supervise(() -> membershipEnded);
+        Launched.End end = supervise(started.get(), reader, lead.token());
         synchronized (this) {
             run = null;
         }
-        return switch (outcome) {
-            case LeaderRun.Outcome.Survived survived -> {
-                launch.errors()
-                        .say("can't kill the processes " + survived.pids() + " of the command: they hang, or belong to"
-                                + " another user. The next member leads when the lease has expired");
-                yield OptionalInt.of(ExitCode.REFUSED);
-            }
-            case LeaderRun.Outcome.Ended ended -> {
-                processesLeft = false;
-                board.readers().applicationEnded(READER);
-                yield after(ended, startedNanos);
-            }
-        };
+        if (end.failure().isPresent()) {
+            return OptionalInt.of(ExitCode.REFUSED);
+        }
+        processesLeft = false;
+        board.readers().applicationEnded(READER);
+        return after(started.get(), end.exitCode(), startedNanos);
     }
 
-    private synchronized Optional<LeaderRun> start(Keeper keeper) throws IOException {
-        Readers.Reader reader = board.readers().open(READER, OptionalLong.empty());
-        Self lead = reader.answer().orElseThrow().self();
-        if (endRequest.isPresent()
-                || !LeaderRun.mayStart(lead, board.application().stopTime())) {
+    /** @param lead the reader's answer, which is the run's first promise */
+    private synchronized Optional<Run> start(Self lead) throws IOException {
+        if (endRequest.isPresent() || !mayStart(lead)) {
             return Optional.empty();
         }
+        String token = Long.toString(lead.token());
         try {
-            run = new LeaderRun(launch, board, reader, keeper, lead);
-        } catch (IOException e) {
-            board.readers().close(READER);
-            throw e;
+            run = new Run(
+                    launch,
+                    board,
+                    "token " + token,
+                    Map.of("GM_INCARNATION", Long.toString(lead.incarnation()), "GM_FENCING_TOKEN", token),
+                    Objects.requireNonNull(lead.leaseEndsNanos()));
+        } catch (Launched.TooLate e) {
+            return Optional.empty();
         }
         processesLeft = true;
         return Optional.of(run);
     }
 
-    private OptionalInt after(LeaderRun.Outcome.Ended ended, long startedNanos) throws InterruptedException {
-        if (ended.byItself() || endRequest().isPresent()) {
+    private Launched.End supervise(Run running, Readers.Reader reader, long token) throws InterruptedException {
+        while (true) {
+            long version = board.version();
+            Self self = reader.answer().orElseThrow().self();
+            boolean leads = self.leads() && self.token() == token;
+            if (self.state() == MemberState.REMOVED || self.state() == MemberState.LEFT) {
+                running.kill();
+            } else if (leads) {
+                running.extend(Objects.requireNonNull(self.leaseEndsNanos()));
+            }
+            if (!running.isStopped() && (running.isOver() || !leads || membershipEnded || stopRequested)) {
+                stop(running, leads, token);
+            }
+            if (!leads) {
+                reader.prolong().ifPresent(running::extend);
+            }
+            Optional<Launched.End> end = running.end();
+            if (end.isPresent()) {
+                return end.get();
+            }
+            board.awaitNews(version, running.dueNanos());
+        }
+    }
+
+    private void stop(Run running, boolean leads, long token) {
+        if (running.isOverdue()) {
+            launch.errors().say(Launch.TOO_LATE);
+        }
+        boolean isPlanned = !membershipEnded && (stopRequested || !running.isOver());
+        running.stop(isPlanned ? board.application().grace() : Duration.ZERO);
+        if (leads && running.hasExitedByItself()) {
+            board.application().finished();
+        } else {
+            board.application().resign(token);
+        }
+    }
+
+    private OptionalInt after(Run ended, int exitCode, long startedNanos) throws InterruptedException {
+        if (ended.hasExitedByItself() || endRequest().isPresent()) {
             hold(startedNanos);
-            return OptionalInt.of(ended.exitCode());
+            return OptionalInt.of(exitCode);
         }
         if (options.orSkip()) {
             launch.errors().say("the command was stopped before it had finished");
@@ -205,11 +245,17 @@ public final class WhileLeader implements Supervision {
     @Override
     public OptionalInt signalled(Signals signal) {
         synchronized (this) {
-            // many programs reload their settings at SIGHUP, and go on
-            if (run == null || signal != Signals.HUP) {
+            // many programs reload their settings at SIGHUP, and a reload of all members must not end the standbys
+            boolean ends = signal.asksToEnd() && (signal != Signals.HUP || (run == null && options.orSkip()));
+            if (ends) {
                 endRequest = OptionalInt.of(signal.exitCode());
             }
-            if (run != null) {
+            // the command may never end by a signal alone, or must end within the grace time
+            if (ends
+                    && (launch.stop().command().isPresent()
+                            || launch.stop().grace().isPositive())) {
+                stopRequested = true;
+            } else if (run != null) {
                 run.pass(signal);
             }
         }

@@ -1,15 +1,13 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.member.ExitCode;
 import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StopRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +30,8 @@ public final class WhileMember implements Supervision {
     private final OnFence onFence;
     private final StopRequest stop;
     private final IntConsumer ended;
-    private @Nullable ChildCommand command;
-    private Optional<Keeper> keeper = Optional.empty();
+    private @Nullable Child command;
+    private boolean askedToEnd;
     private boolean fenceSignalled;
 
     /** @param ended gets the command's exit code, on a separate thread */
@@ -51,7 +49,7 @@ public final class WhileMember implements Supervision {
         }
         if (fenceSignalled) {
             fenceSignalled = false;
-            launch.pass(command, Signals.CONT);
+            command.signal(Signals.CONT.number());
         }
         return OptionalInt.empty();
     }
@@ -59,14 +57,14 @@ public final class WhileMember implements Supervision {
     private OptionalInt start(long incarnation) throws InterruptedException {
         // on a terminal the command's output goes to the same place, so print earlier messages first
         launch.lines().awaitWritten(OutputLines.LIMIT);
-        keeper = keeperIfThereIsAShell();
         try {
-            ChildCommand started = launch.start(
-                    Map.of("GM_INCARNATION", Long.toString(incarnation)),
-                    keeper.map(Keeper::mark).orElseGet(CommandProcesses::newMark),
-                    ended);
-            keeper.ifPresent(one -> one.keep(started.pid()));
-            stop.knowsApplication(started.processes()::haveEnded);
+            Child started = Child.start(
+                    launch.command(), launch.with(Map.of("GM_INCARNATION", Long.toString(incarnation))), GRACE);
+            stop.knowsApplication(started::hasEnded);
+            // not on this thread, which takes the event
+            var _ = started.exit()
+                    .thenAcceptAsync(
+                            ended::accept, task -> Thread.ofPlatform().daemon().start(task));
             command = started;
             return OptionalInt.empty();
         } catch (IOException e) {
@@ -74,19 +72,11 @@ public final class WhileMember implements Supervision {
         }
     }
 
-    private static Optional<Keeper> keeperIfThereIsAShell() {
-        try {
-            return Optional.of(new Keeper(GRACE));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
     @Override
     public OptionalInt fenced(long incarnation) throws InterruptedException {
         if (command != null && onFence == OnFence.SIGNAL) {
             fenceSignalled = true;
-            launch.pass(command, Signals.USR1);
+            command.signal(Signals.USR1.number());
         }
         if (command == null || onFence != OnFence.STOP) {
             return OptionalInt.empty();
@@ -101,15 +91,16 @@ public final class WhileMember implements Supervision {
     @Override
     public OptionalInt signalled(Signals signal) {
         if (command == null) {
-            return OptionalInt.of(signal.exitCode());
+            return signal.asksToEnd() ? OptionalInt.of(signal.exitCode()) : OptionalInt.empty();
         }
-        launch.pass(command, signal);
+        askedToEnd |= signal.asksToEnd();
+        signal.passTo(command, StopSignal.TERM);
         return OptionalInt.empty();
     }
 
     @Override
     public void commandEnded() throws InterruptedException {
-        if (command != null && command.wasAskedToEnd()) {
+        if (askedToEnd) {
             end();
         }
     }
@@ -121,14 +112,14 @@ public final class WhileMember implements Supervision {
 
     private void end() throws InterruptedException {
         if (command != null) {
-            Set<ProcessHandle> _ = command.processes().end(BootClock.system().nanos() + GRACE.toNanos());
+            command.end(GRACE);
         }
     }
 
     @Override
-    public void dismiss() throws InterruptedException {
-        if (keeper.isPresent()) {
-            keeper.get().dismiss();
+    public void dismiss() {
+        if (command != null) {
+            command.release();
         }
     }
 }

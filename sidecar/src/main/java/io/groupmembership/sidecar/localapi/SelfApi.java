@@ -46,7 +46,8 @@ final class SelfApi {
                 Duration timeout = query.timeout();
                 hold(Promises.UNNAMED, started, answer, reader -> await(reader, goal.get(), timeout, answer));
             } else if (query.watches()) {
-                hold(query.reader(), started, answer, reader -> stream(reader, answer));
+                boolean isLauncher = query.has("launcher");
+                hold(query.reader(), started, answer, reader -> stream(reader, isLauncher, answer));
             } else {
                 send(board.readers().open(Promises.UNNAMED, started).answer().orElseThrow(), answer);
             }
@@ -175,19 +176,29 @@ final class SelfApi {
         }
     }
 
-    private void stream(Readers.Reader reader, HttpAnswer answer) throws IOException, InterruptedException {
+    private void stream(Readers.Reader reader, boolean isLauncher, HttpAnswer answer)
+            throws IOException, InterruptedException {
         answer.with("Cache-Control", "no-store").begin(200, "text/event-stream");
+        LauncherGrace grace = new LauncherGrace(board, reader);
         News last = null;
         long sentNanos = System.nanoTime();
         while (true) {
             long version = board.version();
             Optional<Readers.Answer> told = reader.answer();
+            OptionalLong graceEnds = isLauncher && told.isPresent()
+                    ? grace.killAtNanos(told.get().self())
+                    : OptionalLong.empty();
+            if (graceEnds.isPresent()) {
+                // the longer promise has another receipt
+                told = reader.answer();
+            }
             if (told.isEmpty()) {
                 return;
             }
             News news = News.of(told.get(), board.application().stopTime());
             if (!news.equals(last) || System.nanoTime() - sentNanos >= KEEP_ALIVE.toNanos()) {
-                String event = news.equals(last) ? ": keepalive" : "event: self\ndata: " + json(told.get(), true);
+                String event =
+                        news.equals(last) ? ": keepalive" : "event: self\ndata: " + json(told.get(), true, graceEnds);
                 byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
                 answer.chunk(bytes, bytes.length);
                 last = news;
@@ -198,10 +209,10 @@ final class SelfApi {
     }
 
     private void send(Readers.Answer told, HttpAnswer answer) throws IOException {
-        answer.send(200, "application/json", json(told, false));
+        answer.send(200, "application/json", json(told, false, OptionalLong.empty()));
     }
 
-    private String json(Readers.Answer told, boolean isEvent) {
+    private String json(Readers.Answer told, boolean isEvent, OptionalLong graceEnds) {
         Self self = told.self();
         boolean admitted = self.incarnation() > 0;
         return ClusterJson.object(json -> {
@@ -209,7 +220,6 @@ final class SelfApi {
             json.writeStringField("namespace", path.namespace());
             json.writeStringField("group", path.group());
             json.writeStringField("memberId", path.memberId());
-            writeNumber(json, "token", admitted ? self.token() : null);
             // the token's old name
             writeNumber(json, "incarnation", admitted ? self.token() : null);
             writeNumber(json, "view", admitted ? self.view() : null);
@@ -220,22 +230,28 @@ final class SelfApi {
             json.writeStringField("heartbeatPath", heartbeatPath == null ? null : heartbeatPath.word());
             json.writeStringField("clock", BootClock.system().source().word());
             json.writeStringField("instance", self.instance().toString());
+            writeNumber(json, "token", admitted ? self.token() : null);
             if (isEvent) {
                 OptionalLong receipt = told.receipt();
                 json.writeStringField(
                         "acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
             if (isEvent && board.application().runsOnlyOnLeader()) {
-                writeDeadline(json, self.leads() ? self.leaseEndsNanos() : null);
+                writeDeadline(json, self.leads() ? self.leaseEndsNanos() : null, graceEnds);
             }
         });
     }
 
     /** For the launcher in a pod, which stops the command. */
-    private void writeDeadline(JsonGenerator json, @Nullable Long endsNanos) throws IOException {
+    private void writeDeadline(JsonGenerator json, @Nullable Long endsNanos, OptionalLong graceEnds)
+            throws IOException {
         StopTime time = board.application().stopTime();
         writeNumber(json, "terminateAtBoottimeNanos", endsNanos == null ? null : time.terminateAt(endsNanos));
-        writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? null : time.killAt(endsNanos));
+        Long ofGrace = graceEnds.isPresent() ? graceEnds.getAsLong() : null;
+        writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? ofGrace : Long.valueOf(time.killAt(endsNanos)));
+        json.writeNumberField(
+                "stopSignal", board.application().stopMethod().signal().number());
+        json.writeBooleanField("stopFirst", board.application().stopMethod().onlyFirst());
     }
 
     private static void writeNumber(JsonGenerator json, String field, @Nullable Long number) throws IOException {

@@ -28,6 +28,7 @@ public final class ApplicationState {
     /** Empty unless the application runs only on the leader, or for each shard. */
     private Optional<Duration> requestedStopTime = Optional.empty();
 
+    private StopMethod stopMethod = StopMethod.USUAL;
     private boolean refusesShrinking;
     private long intervalNanos;
 
@@ -61,6 +62,14 @@ public final class ApplicationState {
     /** The time shrinks if it does not fit the policy. */
     public void runsPerShard(Duration requested) {
         requestedStopTime = Optional.of(requested);
+    }
+
+    public void stopsWith(StopMethod method) {
+        stopMethod = method;
+    }
+
+    public StopMethod stopMethod() {
+        return stopMethod;
     }
 
     public boolean runsOnlyOnLeader() {
@@ -99,6 +108,7 @@ public final class ApplicationState {
     private void fit(Duration requested, long leaseNanos) {
         StopTime before = stopTime;
         StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
+        fitting = stopMethod.sharesCpuLimit() ? fitting.withWideMargin() : fitting;
         stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
             return;
@@ -108,7 +118,8 @@ public final class ApplicationState {
                 + " between a heartbeat and the end of the lease";
         if (refusesShrinking && stopTime.fit() == StopTime.Fit.SHRUNK) {
             refusal = Optional.of("--stop-time: " + time + " does not fit: " + room
-                    + ". Shorten it, or allow more misses with gm policy");
+                    + ". Shorten it, use --stop-grace for planned stops, or run gm policy GROUP --interval "
+                    + (requested.toSeconds() / 4 + 2) + "s --misses 10");
             return;
         }
         lines.accept(ErrorLines.PREFIX
@@ -141,6 +152,13 @@ public final class ApplicationState {
     public StopTime stopTime() {
         synchronized (board) {
             return stopTime;
+        }
+    }
+
+    /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
+    public Duration grace() {
+        synchronized (board) {
+            return role == Role.STANDS_BY && !passes ? Duration.ZERO : stopMethod.grace();
         }
     }
 

@@ -172,6 +172,19 @@ public final class Readers {
                             : board.candidacy().toAcknowledge(name, self.atNanos()));
         }
 
+        /** Holds the lead for a reader that is still stopping. Returns until when; empty if that is too late. */
+        public OptionalLong prolong() {
+            synchronized (board) {
+                Self self = board.now();
+                Long endsNanos = self.leaseEndsNanos();
+                boolean holds = !ended
+                        && self.state() == MemberState.MEMBER
+                        && endsNanos != null
+                        && board.candidacy().prolong(name, endsNanos, self.atNanos());
+                return holds && endsNanos != null ? OptionalLong.of(endsNanos) : OptionalLong.empty();
+            }
+        }
+
         /** The connection is over. The reader keeps its promise, because it may still be running. */
         public void disconnected() {
             synchronized (board) {

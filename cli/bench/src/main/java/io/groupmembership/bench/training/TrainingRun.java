@@ -179,8 +179,9 @@ final class TrainingRun implements AutoCloseable {
             settings.put("GM_POD_IP", "127.0.0.1");
             settings.put("GM_WHEN_REPLACED", "wait");
         }
-        // the agent ends its command when it is stopped
-        Program.Running agent = program.record(settings, pods ? List.of() : List.of("--", "sleep", "600"));
+        // a checkout without a C compiler has no launcher yet. The agent ends its command when it is stopped
+        boolean withCommand = !pods && Files.isExecutable(program.jar().resolveSibling("gm-launcher"));
+        Program.Running agent = program.record(settings, withCommand ? List.of("--", "sleep", "600") : List.of());
         started.add(agent);
         URI api = URI.create("http://" + agentApi);
         awaitReady(agent, api, "/readyz");

@@ -1,6 +1,7 @@
 package io.groupmembership.protocol.lease;
 
 import io.groupmembership.protocol.Limits;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -13,7 +14,8 @@ import java.util.Set;
  *       {@link Promises}.
  *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
  *       request that names the token does no harm.
- *   <li>It gives up a retired token, or says goodbye, only when no promise is left.
+ *   <li>It gives up a retired token, or says goodbye, only when no promise is left. Until then, a promise can be
+ *       prolonged for a command that is shutting down.
  *   <li>A member without a token that is not held back asks for a new one.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
  *       has seen, and tokens that others have used.
@@ -155,6 +157,16 @@ public class Candidacy {
     /** Call this before a reader is told that the member leads until the end of its lease. */
     public void promise(String reader, long untilNanos, long nowNanos) {
         promises.make(reader, token, untilNanos, nowNanos);
+    }
+
+    /**
+     * Holds the lead for a reader that is still stopping, until the end of the member's lease. Returns false if its
+     * promise has run out: the token may have been given up since.
+     */
+    public boolean prolong(String reader, long untilNanos, long nowNanos) {
+        Optional<Promises.Promise> held = voided ? Optional.empty() : promises.to(reader, nowNanos);
+        held.ifPresent(promise -> promises.make(reader, promise.token(), untilNanos, nowNanos));
+        return held.isPresent();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.groupmembership.protocol.lease;
 
+import java.util.OptionalLong;
+
 /**
  * When one run of a leader's command gets SIGTERM and SIGKILL.
  *
@@ -7,11 +9,15 @@ package io.groupmembership.protocol.lease;
  * the deadline, but only until SIGTERM is due, because a command can't take back its shutdown. The promise is given back
  * only when no process of the run is left. A run that was stopped retires its token, so each run has its own.
  *
+ * <p>A planned stop may have a grace time that is longer than the stop time. The run's promise is then {@linkplain
+ * Candidacy#prolong prolonged} with each lease, and SIGKILL moves with it, up to the end of the grace time.
+ *
  * <p>Not thread-safe.
  */
 public class CommandDeadline {
     private long terminateAtNanos;
     private long killAtNanos;
+    private OptionalLong graceEndsNanos = OptionalLong.empty();
 
     /** Start the command only if it {@linkplain #isStopping is not stopping} already. */
     public CommandDeadline(long promiseEndsNanos, StopTime time) {
@@ -19,18 +25,30 @@ public class CommandDeadline {
         killAtNanos = time.killAt(promiseEndsNanos);
     }
 
-    /** The member still leads with the run's token, and has made this promise. */
+    /** The member has made this promise for the run's token, or has prolonged it. */
     public void extend(long promiseEndsNanos, StopTime time, long nowNanos) {
         if (!isStopping(nowNanos)) {
             terminateAtNanos = time.terminateAt(promiseEndsNanos);
             killAtNanos = time.killAt(promiseEndsNanos);
+        } else if (graceEndsNanos.isPresent() && killAtNanos - nowNanos > 0) {
+            killAtNanos = earlier(graceEndsNanos.getAsLong(), time.killAt(promiseEndsNanos));
         }
+    }
+
+    private static long earlier(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos < 0 ? oneNanos : otherNanos;
     }
 
     /** Begins the stop time now, unless it has begun already. */
     public void stop(long nowNanos) {
+        stop(nowNanos, 0);
+    }
+
+    /** The same, with a grace time if that is longer. */
+    public void stop(long nowNanos, long graceNanos) {
         if (!isStopping(nowNanos)) {
-            killAtNanos = killAtIfStopped(nowNanos);
+            graceEndsNanos = OptionalLong.of(nowNanos + Math.max(graceNanos, killAtNanos - terminateAtNanos));
+            killAtNanos = earlier(graceEndsNanos.getAsLong(), killAtNanos);
             terminateAtNanos = nowNanos;
         }
     }

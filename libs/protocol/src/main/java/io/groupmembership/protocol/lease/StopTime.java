@@ -17,6 +17,8 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
     /** With the nodes' default settings: a node timeout, a tick, an election and a commit. */
     private static final long TAKEOVER_NANOS = 3_800_000_000L;
 
+    private static final long MOST_SPARE_NANOS = 10_000_000_000L;
+
     /** How the requested time fits the group's policy. */
     public enum Fit {
         SAFE,
@@ -40,6 +42,15 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
     /** The same time for a member with three seats, whose lease a node's death does not shorten. */
     public StopTime withSeats() {
         return fit == Fit.TIGHT ? new StopTime(nanos, marginNanos, roomNanos, Fit.SAFE) : this;
+    }
+
+    /**
+     * For a command that shares a CPU limit with its launcher, which may then be late. The margin gets the time that a
+     * node's death does not need.
+     */
+    public StopTime withWideMargin() {
+        long spareNanos = Math.max(0, Math.min(safeNanos() - nanos, MOST_SPARE_NANOS));
+        return new StopTime(nanos, marginNanos + spareNanos, roomNanos - spareNanos, fit);
     }
 
     /** The longest stop time that a node's death can't cut into; not positive if there is none. */

@@ -57,7 +57,7 @@ class CommandSimulationTest {
                 }),
                 new LeadMutation("only the agent keeps the deadline", "two leaders", new Parts() {
                     @Override
-                    boolean keeperHasDeadline() {
+                    boolean launcherHasDeadline() {
                         return false;
                     }
                 }),
@@ -73,6 +73,7 @@ class CommandSimulationTest {
                         return false;
                     }
                 }),
+                new LeadMutation("a grace time outlasts the promise", "two leaders", candidacy(ProlongsNothing::new)),
                 new LeadMutation("a pause never ends", "no leader", candidacy(PausesForever::new)),
                 new LeadMutation("only changes of the check are reported", "readiness", candidacy(ReportsOnce::new)),
                 new LeadMutation("a failed check waits for the view", "readiness", candidacy(LeadsUnready::new)));
@@ -85,6 +86,17 @@ class CommandSimulationTest {
                 return create.apply(incarnation, role);
             }
         };
+    }
+
+    private static final class ProlongsNothing extends Candidacy {
+        ProlongsNothing(long incarnation, Role role) {
+            super(incarnation, new Promises(), role);
+        }
+
+        @Override
+        public boolean prolong(String reader, long untilNanos, long nowNanos) {
+            return true;
+        }
     }
 
     private static final class PausesForever extends Candidacy {

@@ -383,6 +383,9 @@ final class LeadAgent extends Client {
             }
             if (command.isStopping()) {
                 candidacy.resign(command.token, clockNow());
+                if (believes() && candidacy.prolong(COMMAND, leaseEndsNanos, clockNow())) {
+                    command.prolonged(leaseEndsNanos, stopTime);
+                }
             }
             if (command.hasEnded()) {
                 stopped.add(command);

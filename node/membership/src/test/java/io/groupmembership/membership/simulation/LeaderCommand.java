@@ -2,11 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.StopTime;
-import java.util.OptionalLong;
+import java.util.List;
 
 /**
  * One run of a command that knows nothing of leases: it acts as the leader for as long as one of its processes lives.
- * {@link CommandDeadline} decides; this class stands for the processes, the agent's signals, and the keeper, which
+ * {@link CommandDeadline} decides; this class stands for the processes, and the launcher, which
  * goes on while the agent is paused or dead.
  */
 final class LeaderCommand implements Leader {
@@ -19,7 +19,8 @@ final class LeaderCommand implements Leader {
     private boolean firstProcessLives = true;
     private boolean childLives = true;
     private boolean terminated;
-    private OptionalLong keptUntilNanos = OptionalLong.empty();
+    private final long graceNanos;
+    private List<Long> keptNanos = List.of();
 
     LeaderCommand(Simulation simulation, LeadAgent agent, long token, CommandDeadline deadline) {
         this.agent = agent;
@@ -27,6 +28,8 @@ final class LeaderCommand implements Leader {
         this.world = simulation.world;
         this.token = token;
         this.deadline = deadline;
+        // up to a lease, so that the time for a handover keeps its bound
+        this.graceNanos = token % 2 == 0 ? deadline.killAtNanos() - agent.clockNow() : 0;
         keep();
     }
 
@@ -55,8 +58,14 @@ final class LeaderCommand implements Leader {
         if (answer.token() == token && !terminated) {
             deadline.extend(answer.untilNanos(), time, agent.clockNow());
         } else {
-            deadline.stop(agent.clockNow());
+            deadline.stop(agent.clockNow(), graceNanos);
         }
+        keep();
+    }
+
+    /** The agent has prolonged its promise. */
+    void prolonged(long untilNanos, StopTime time) {
+        deadline.extend(untilNanos, time, agent.clockNow());
         keep();
     }
 
@@ -66,17 +75,18 @@ final class LeaderCommand implements Leader {
 
     private void keep() {
         long killAt = deadline.killAtNanos();
-        if (keptUntilNanos.equals(OptionalLong.of(killAt))) {
+        List<Long> times = List.of(deadline.terminateAtNanos(), killAt);
+        if (keptNanos.equals(times)) {
             return;
         }
-        keptUntilNanos = OptionalLong.of(killAt);
-        at(deadline.terminateAtNanos(), killAt, this::terminate);
-        at(killAt, killAt, this::kill);
+        keptNanos = times;
+        at(deadline.terminateAtNanos(), times, this::terminate);
+        at(killAt, times, this::kill);
     }
 
-    private void at(long clockNanos, long killAt, Runnable signal) {
+    private void at(long clockNanos, List<Long> times, Runnable signal) {
         world.at(Math.max(world.now(), agent.clock.trueTimeOf(clockNanos)), () -> {
-            if (keptUntilNanos.equals(OptionalLong.of(killAt)) && (parts.keeperHasDeadline() || agent.runs())) {
+            if (keptNanos.equals(times) && (parts.launcherHasDeadline() || agent.runs())) {
                 signal.run();
             }
         });

@@ -84,7 +84,7 @@ class Parts implements SimulatedState.Mutation {
         return new CommandDeadline(promiseEndsNanos, time);
     }
 
-    boolean keeperHasDeadline() {
+    boolean launcherHasDeadline() {
         return true;
     }
 

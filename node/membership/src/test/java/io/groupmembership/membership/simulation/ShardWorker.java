@@ -146,7 +146,7 @@ abstract class ShardWorker extends Actor {
         }
     }
 
-    /** The processes of {@code --per-shard}. The agent stops them, and the keeper kills all before the lease ends. */
+    /** The processes of {@code --per-shard}. The agent stops them, and the launcher kills all before the lease ends. */
     static final class Processes extends ShardWorker {
         Processes(Simulation simulation, ShardAgent shards, int capacity) {
             super(simulation, shards, capacity);

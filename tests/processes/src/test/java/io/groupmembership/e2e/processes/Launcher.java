@@ -9,12 +9,12 @@ import java.nio.file.Path;
 final class Launcher {
     private Launcher() {}
 
-    /** Builds it, and lets it copy itself into a directory, as it does in a pod. Returns the copy. */
+    /** Builds it with sanitizers, and lets it copy itself into a directory, as it does in a pod. Returns the copy. */
     static Path install(Path directory) throws IOException, InterruptedException {
         Path built = directory.resolve("built");
         Path program = directory.resolve("gm-launcher");
         Process build = new ProcessBuilder(
-                        Home.PATH.resolve("sidecar/launcher/build").toString(), built.toString())
+                        Home.PATH.resolve("sidecar/launcher/build").toString(), "--sanitize", built.toString())
                 .redirectErrorStream(true)
                 .start();
         String said = String.join("\n", build.inputReader().lines().toList());

@@ -5,10 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -239,6 +244,51 @@ class LauncherIT {
         Signal.TERM.to(a.launcher.pid());
 
         assertThat(exitCode(a.launcher)).isEqualTo(128 + 15);
+    }
+
+    @Test
+    void aDrainedCommandGetsItsOwnSignalAndAGraceTimeBeyondTheLease() throws Exception {
+        Group group = new Group(cluster, "grace").withPolicy(Group.QUICK);
+        Map<String, String> settings = Map.of(
+                "GM_WHILE_LEADER",
+                "true",
+                "GM_STOP_TIME",
+                "500ms",
+                "GM_STOP_SIGNAL",
+                "USR1",
+                "GM_STOP_TARGET",
+                "first",
+                "GM_STOP_GRACE",
+                "1m");
+        String script = "trap 'tell stops; sleep 5; tell stopped; exit' USR1; work";
+        pod(group, "a", script, settings);
+        pod(group, "b", script, settings);
+        awaitLines("a runs");
+
+        drain(group, "a", true);
+
+        awaitLines("a runs", "stops", "stopped", "b runs");
+    }
+
+    @Test
+    void aSmallerTokenEndsTheLauncherInsteadOfResigningForEver() throws Exception {
+        long ends = BootClock.system().nanos() + ProcessCluster.LIMIT.toNanos();
+        String event = "data: {\"incarnation\":%d,\"leader\":true,\"clock\":\"boottime\",\"terminateAtBoottimeNanos\":"
+                + ends + ",\"killAtBoottimeNanos\":" + (ends + 1) + "}\n\n";
+        try (ServerSocket sidecar = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
+            Process launcher = launch(sidecar.getLocalPort(), "sh", "-c", "echo runs >>lines; exec sleep 600");
+            try (Socket stream = sidecar.accept()) {
+                stream.getOutputStream()
+                        .write(("HTTP/1.1 200 OK\r\n\r\n" + event.formatted(1_000_000))
+                                .getBytes(StandardCharsets.US_ASCII));
+                awaitLines("runs");
+
+                stream.getOutputStream().write(event.formatted(3).getBytes(StandardCharsets.US_ASCII));
+
+                assertThat(exitCode(launcher)).isOne();
+                assertThat(errors(launcher).getLast()).contains("token 3 is smaller than the last one");
+            }
+        }
     }
 
     @Test

@@ -1,8 +1,8 @@
 // Runs the command while the member leads.
 //
 // 1. A run starts only with a token that no run has had, and before the sidecar's terminateAt.
-// 2. Its processes get SIGTERM when the lead goes, or at terminateAt unless an event has moved that. They get SIGKILL a
-//    stop time later, and at killAt at the latest.
+// 2. Its stop begins when the lead goes, or at terminateAt unless an event has moved that. SIGKILL comes a stop time
+//    later, and at killAt at the latest. If the sidecar still names a killAt after the lead has gone, that one counts.
 // 3. The promise goes back only when no process is left.
 // 4. The exit code is the command's only if it led until it exited or the container was stopped. Otherwise a Job would
 //    count a command that never ran, or that lost the lead halfway, as a success.
@@ -14,25 +14,14 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/signalfd.h>
-#include <sys/timerfd.h>
 #include <unistd.h>
 
-// for processes that were forked while the others were killed
-#define KILL_AGAIN_AFTER (10 * MILLIS)
-#define NO_EXIT_CODE (-1)
-
-enum phase { STANDBY, RUNNING, TERMINATING, KILLING };
-
 // The current run, or the last one.
-static struct {
-    enum phase phase;
-    int64_t token;
-    pid_t pid;
-    int exit_code;
-    int64_t terminate_at;
-    int64_t kill_at;
-} run;
+static struct run run;
+static int64_t run_token;
+
+// Whether the sidecar may move kill_at while the run is being stopped.
+static bool has_grace;
 
 static struct self self;
 
@@ -49,41 +38,33 @@ static void start(const char *program, char **arguments) {
         || setenv("GM_GROUP", self.group, 1) != 0 || setenv("GM_MEMBER_ID", self.member_id, 1) != 0) {
         fail("can't set the command's environment");
     }
-    run.phase = RUNNING;
-    run.token = self.token;
-    run.exit_code = NO_EXIT_CODE;
+    run_token = self.token;
+    has_grace = false;
+    run.stop_signal = self.stop_signal == 0 ? SIGTERM : self.stop_signal;
+    run.only_first = self.only_first;
     run.terminate_at = self.terminate_at;
     run.kill_at = self.kill_at;
-    run.pid = processes_start(program, arguments);
-    say("started %s token %" PRId64 " pid %d", self.member_id, run.token, run.pid);
+    run_start(&run, program, arguments, true);
+    if (run.pid < 0) {
+        fail("can't start the command");
+    }
+    say("started %s token %" PRId64 " pid %d", self.member_id, run_token, run.pid);
 }
+
+// 0 unless the sidecar holds the lead for a run that is being stopped.
+static int64_t grace_ends(void) { return !self.leader && self.token == run_token ? self.kill_at : 0; }
 
 static void terminate(const char *why) {
-    run.phase = TERMINATING;
-    run.kill_at = earlier(run.kill_at, now() + (run.kill_at - run.terminate_at));
-    // after a pause there may be no time left for a shutdown
-    if (now() < run.kill_at) {
-        processes_signal(run.pid, SIGTERM);
-    } else {
-        processes_signal(run.pid, SIGKILL);
+    run.kill_at = has_grace ? grace_ends() : earlier(run.kill_at, now() + (run.kill_at - run.terminate_at));
+    run_stop(&run);
+    say("stopping %s token %" PRId64 ": %s", self.member_id, run_token, why);
+    if (run.forbidden) {
+        say("may not signal a process of another user: give the container the capability KILL");
     }
-    say("stopping %s token %" PRId64 ": %s", self.member_id, run.token, why);
-}
-
-static void kill_all(void) {
-    if (!processes_signal(run.pid, SIGKILL)) {
-        say("may not kill a process of another user, so the container ends instead; give it the capability KILL");
-        exit(EXIT_STOPPED);
-    }
-    if (run.phase != KILLING) {
-        say("killed what was left of the command after the stop time");
-    }
-    run.phase = KILLING;
-    run.kill_at = now() + KILL_AGAIN_AFTER;
 }
 
 static void continue_or_terminate(void) {
-    bool leads = self.leader && self.token == run.token;
+    bool leads = self.leader && self.token == run_token;
     if (leads) {
         run.terminate_at = self.terminate_at;
         run.kill_at = self.kill_at;
@@ -94,6 +75,7 @@ static void continue_or_terminate(void) {
         ending = true;
         terminate(why);
     } else if (!leads) {
+        has_grace = grace_ends() != 0;
         terminate("the member no longer leads");
     } else if (now() >= run.terminate_at) {
         terminate("the lease was not renewed in time");
@@ -102,7 +84,7 @@ static void continue_or_terminate(void) {
 
 // Takes the run towards its end, as far as that is due.
 static void watch_run(void) {
-    bool any_left = processes_reap(run.exit_code == NO_EXIT_CODE ? run.pid : 0, &run.exit_code);
+    bool any_left = run_reap(&run);
     if (run.phase == RUNNING) {
         continue_or_terminate();
     }
@@ -111,9 +93,20 @@ static void watch_run(void) {
     }
     if (!any_left) {
         run.phase = STANDBY;
-        say("stopped %s token %" PRId64, self.member_id, run.token);
-    } else if (now() >= run.kill_at) {
-        kill_all();
+        say("stopped %s token %" PRId64, self.member_id, run_token);
+        return;
+    }
+    bool was_killed = run.phase == KILLING;
+    if (!was_killed && has_grace && grace_ends() != 0) {
+        run.kill_at = grace_ends();
+    }
+    run_advance(&run);
+    if (run.phase == KILLING && run.forbidden) {
+        say("may not kill a process of another user, so the container ends instead; give it the capability KILL");
+        exit(EXIT_STOPPED);
+    }
+    if (run.phase == KILLING && !was_killed) {
+        say("killed what was left of the command after the stop time");
     }
 }
 
@@ -124,10 +117,9 @@ static bool asks_to_end(const struct signalfd_siginfo *info) {
     return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT || (from_outside && signal != SIGCONT);
 }
 
-// Takes one signal at a time, so that a flood can't delay a deadline.
 static void pass_signal(int signals) {
     struct signalfd_siginfo info;
-    if (read(signals, &info, sizeof info) != sizeof info || info.ssi_signo == SIGCHLD || info.ssi_signo == SIGPIPE) {
+    if (!events_next_signal(signals, &info) || info.ssi_signo == SIGCHLD || info.ssi_signo == SIGPIPE) {
         return;
     }
     if (!ending && asks_to_end(&info)) {
@@ -135,33 +127,8 @@ static void pass_signal(int signals) {
         ended_by = run.phase == RUNNING ? 0 : (int)info.ssi_signo;
     }
     if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE) {
-        kill(run.pid, (int)info.ssi_signo);
+        processes_pass(run.pid, (int)info.ssi_signo);
     }
-}
-
-static int open_signals(void) {
-    sigset_t all;
-    sigfillset(&all);
-    // say() needs it
-    sigdelset(&all, SIGALRM);
-    // if it were ignored, exit codes would be lost
-    signal(SIGCHLD, SIG_DFL);
-    sigprocmask(SIG_SETMASK, &all, NULL);
-    return signalfd(-1, &all, SFD_NONBLOCK | SFD_CLOEXEC);
-}
-
-// The timeout of poll would not count the time that the machine is suspended.
-static void await_news(int signals, int timer) {
-    struct pollfd sources[4] = {{.fd = signals, .events = POLLIN}, {.fd = timer, .events = POLLIN}};
-    int64_t until = reader_poll(sources + 2);
-    if (run.phase != STANDBY) {
-        until = earlier(until, run.phase == RUNNING ? run.terminate_at : run.kill_at);
-    }
-    struct itimerspec time = {.it_value = {.tv_sec = until / SECONDS, .tv_nsec = until % SECONDS}};
-    if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &time, NULL) != 0) {
-        fail("can't set a timer");
-    }
-    poll(sources, 4, -1);
 }
 
 static int final_exit_code(void) {
@@ -173,12 +140,8 @@ static int finish(int exit_code) {
     return exit_code;
 }
 
-int supervise(int port, const char *program, char **arguments) {
-    int signals = open_signals();
-    int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
-    if (signals < 0 || timer < 0) {
-        fail("can't wait for signals and timers");
-    }
+int run_in_pod(int port, const char *program, char **arguments) {
+    int signals = events_open();
     reader_init(port);
     say("standing by: %s starts when this pod leads its group", arguments[0]);
     while (true) {
@@ -195,13 +158,20 @@ int supervise(int port, const char *program, char **arguments) {
             say("the sidecar gives no deadlines for the command: it is too old, or GM_WHILE_LEADER is not set for it");
             return finish(EXIT_USAGE);
         }
-        if (run.phase == STANDBY && self.leader && self.token > run.token && now() < self.terminate_at) {
+        if (run.phase == STANDBY && self.leader && self.token < run_token) {
+            say("token %" PRId64 " is smaller than the last one, %" PRId64 ", so this is another cluster: the container ends",
+                self.token, run_token);
+            return finish(EXIT_FAILURE);
+        }
+        if (run.phase == STANDBY && self.leader && self.token > run_token && now() < self.terminate_at) {
             start(program, arguments);
-        } else if (run.phase != RUNNING && self.leader && self.token <= run.token) {
+        } else if (run.phase != RUNNING && self.leader && self.token <= run_token) {
             reader_resign(self.token);
         } else if (run.phase == STANDBY && self.receipt[0] != '\0') {
             reader_acknowledge(self.receipt);
         }
-        await_news(signals, timer);
+        struct pollfd sockets[2];
+        int64_t due = reader_poll(sockets);
+        events_await(signals, sockets, earlier(due, run_due(&run)));
     }
 }

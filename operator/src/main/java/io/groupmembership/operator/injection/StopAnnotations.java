@@ -1,0 +1,91 @@
+package io.groupmembership.operator.injection;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.injection.Refusal.Reason;
+import io.groupmembership.protocol.lease.StopSignal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How the launcher stops the command of a pod that has lost the lead. */
+final class StopAnnotations {
+    private static final String SIGNAL = ApiGroup.NAME + "/stop-signal";
+    private static final String TARGET = ApiGroup.NAME + "/stop-target";
+    private static final String GRACE = ApiGroup.NAME + "/stop-grace";
+
+    static final List<String> KEYS = List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET, GRACE);
+
+    private StopAnnotations() {}
+
+    /** The sidecar's variables, except the stop time. */
+    static SequencedMap<String, String> settings(Pod pod) throws RefusedException {
+        Map<String, String> annotations = MemberPod.annotations(pod);
+        SequencedMap<String, String> settings = new LinkedHashMap<>();
+        String signal = annotations.get(SIGNAL);
+        if (signal != null) {
+            settings.put(
+                    "GM_STOP_SIGNAL",
+                    StopSignal.named(signal.strip())
+                            .orElseThrow(() -> invalid(SIGNAL, StopSignal.NAMES, signal))
+                            .name());
+        }
+        String target = annotations.get(TARGET);
+        if (target != null) {
+            if (!target.equals("all") && !target.equals("first")) {
+                throw invalid(TARGET, "all or first", target);
+            }
+            settings.put("GM_STOP_TARGET", target);
+        }
+        DurationAnnotation.read(annotations, GRACE)
+                .ifPresent(time -> settings.put("GM_STOP_GRACE", DurationAnnotation.text(time)));
+        if (Stream.concat(
+                        Stream.of(MemberPod.spec(pod).getResources()),
+                        MemberPod.members(pod).stream().map(Container::getResources))
+                .anyMatch(StopAnnotations::limitsCpu)) {
+            settings.put("GM_CPU_LIMITED", "true");
+        }
+        return settings;
+    }
+
+    private static boolean limitsCpu(@Nullable ResourceRequirements resources) {
+        return resources != null
+                && resources.getLimits() != null
+                && resources.getLimits().containsKey("cpu");
+    }
+
+    private static RefusedException invalid(String key, String rule, String value) {
+        return new RefusedException(
+                Reason.INVALID_ANNOTATION, "annotation " + key + " must be " + rule + ", not " + Refusal.quoted(value));
+    }
+
+    /** The launcher can't signal a command that has changed its user, unless it has the capability for that. */
+    static Optional<String> warning(Pod pod) {
+        return MemberPod.members(pod).stream()
+                .filter(container -> has(container, "SETUID") && !has(container, "KILL"))
+                .findFirst()
+                .map(container ->
+                        "container " + container.getName() + " has the capability SETUID, but not KILL: if its"
+                                + " command changes the user, it gets no signal to shut down");
+    }
+
+    /** For a capability that container runtimes grant by default. */
+    private static boolean has(Container container, String capability) {
+        return Optional.ofNullable(container.getSecurityContext())
+                .map(SecurityContext::getCapabilities)
+                .map(changes -> names(changes.getAdd(), capability) || !names(changes.getDrop(), capability))
+                .orElse(true);
+    }
+
+    private static boolean names(List<String> capabilities, String capability) {
+        return MemberPod.orEmpty(capabilities).stream()
+                .anyMatch(name -> name.equalsIgnoreCase(capability) || name.equalsIgnoreCase("ALL"));
+    }
+}

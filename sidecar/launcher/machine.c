@@ -1,0 +1,237 @@
+// Runs one command for an agent that is the launcher's parent. The agent decides; the launcher keeps the deadlines even
+// if the agent is frozen, and stops the command if the agent is gone.
+//
+// Each packet of the socket is one message. From the agent:
+//   run SIGNAL FIRST STOP TERMINATE KILL SCRIPT   the first message: the stop signal; 1 if only the first process gets
+//                                                 it; the stop time; the deadlines; the stop command, or nothing
+//   until TERMINATE KILL                          new deadlines. A stop that has begun can't be taken back
+//   signal NUMBER                                 for the first process
+//   release                                       exit, and leave the processes alone
+// To the agent:
+//   started PID, late, or failed WHY              the answer to run
+//   exited CODE                                   the first process, if the run is not over with that
+//   stopping, killed                              the stop has begun; SIGKILL was needed
+//   survived PID...                               these don't end. The launcher goes on trying
+//   ended CODE STOP_CODE                          no process is left; the exit codes of the command and the stop command
+#include "launcher.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+// a stop command does not wait longer for killed processes: it may be the only way to end them
+#define STOP_COMMAND_AFTER (50 * MILLIS)
+#define STOP_COMMAND_LIMIT (60 * SECONDS)
+#define SURVIVED_AFTER (2 * SECONDS)
+
+static struct run run;
+static int64_t stop_time;
+static int64_t killed_at = NEVER;
+
+// -1 once the agent is gone
+static int agent;
+
+static struct {
+    // NULL if there is none, or once it has been started
+    char *script;
+    // 0 unless it runs
+    pid_t pid;
+    int exit_code;
+    int64_t kill_at;
+} stop_command;
+
+__attribute__((format(printf, 1, 2))) static void report(const char *format, ...) {
+    char message[512];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    send(agent, message, strlen(message), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+// The kernel would reset the connection if the launcher exited with unread messages.
+static _Noreturn void finish(void) {
+    char unread;
+    shutdown(agent, SHUT_RD);
+    while (recv(agent, &unread, 1, MSG_DONTWAIT) > 0) {
+    }
+    _exit(EXIT_SUCCESS);
+}
+
+// Java's own files are inherited too, and so are the sockets of other launchers.
+static void close_inherited(void) {
+    DIR *open = opendir("/proc/self/fd");
+    if (open == NULL) {
+        report("failed the launcher can't read /proc: %s", strerror(errno));
+        finish();
+    }
+    for (struct dirent *entry; (entry = readdir(open)) != NULL;) {
+        int file = atoi(entry->d_name);
+        if (file > STDERR_FILENO && file != agent && file != dirfd(open)) {
+            close(file);
+        }
+    }
+    closedir(open);
+    fcntl(agent, F_SETFD, FD_CLOEXEC);
+}
+
+static void read_first_message(void) {
+    static char message[8192];
+    int only_first;
+    int length;
+    if (recv(agent, message, sizeof message - 1, 0) <= 0
+        || sscanf(message, "run %d %d %" SCNd64 " %" SCNd64 " %" SCNd64 " %n", &run.stop_signal, &only_first, &stop_time,
+                  &run.terminate_at, &run.kill_at, &length)
+               != 5) {
+        say("the agent is of another release, or --for-agent was given by hand");
+        _exit(EXIT_USAGE);
+    }
+    run.only_first = only_first != 0;
+    stop_command.script = message[length] == '\0' ? NULL : message + length;
+}
+
+static void agent_is_gone(void) {
+    close(agent);
+    agent = -1;
+    run.terminate_at = 0;
+    run.kill_at = earlier(run.kill_at, now() + stop_time);
+}
+
+// Reads all that wait: after a pause of the launcher, only the last deadlines count.
+static void read_messages(void) {
+    while (agent >= 0) {
+        char message[128] = {0};
+        ssize_t length = recv(agent, message, sizeof message - 1, MSG_DONTWAIT);
+        int64_t terminate_at;
+        int64_t kill_at;
+        int signal;
+        if (length < 0 && (errno == EAGAIN || errno == EINTR)) {
+            return;
+        } else if (length <= 0) {
+            agent_is_gone();
+        } else if (sscanf(message, "until %" SCNd64 " %" SCNd64, &terminate_at, &kill_at) == 2 && run.phase != KILLING) {
+            run.terminate_at = terminate_at;
+            run.kill_at = kill_at;
+        } else if (sscanf(message, "signal %d", &signal) == 1 && run.exit_code == NO_EXIT_CODE) {
+            processes_pass(run.pid, signal);
+        } else if (strcmp(message, "release") == 0) {
+            finish();
+        }
+    }
+}
+
+static void start_stop_command(void) {
+    char *arguments[] = {"sh", "-c", stop_command.script, NULL};
+    stop_command.script = NULL;
+    // the input belongs to the command
+    close(STDIN_FILENO);
+    open("/dev/null", O_RDONLY);
+    stop_command.kill_at = now() + STOP_COMMAND_LIMIT;
+    stop_command.pid = processes_start("/bin/sh", arguments, true);
+    stop_command.exit_code = stop_command.pid < 0 ? EXIT_CANNOT_START : NO_EXIT_CODE;
+    stop_command.pid = stop_command.pid < 0 ? 0 : stop_command.pid;
+}
+
+// Returns whether it still runs. Nothing is killed meanwhile, because its processes look like those of the command.
+static bool watch_stop_command(void) {
+    if (stop_command.pid != 0 && now() >= stop_command.kill_at) {
+        stop_command.exit_code = 128 + SIGKILL;
+    } else if (stop_command.pid == 0 || !processes_has_ended(stop_command.pid, &stop_command.exit_code)) {
+        return stop_command.pid != 0;
+    }
+    stop_command.pid = 0;
+    // what it has left behind
+    run.phase = KILLING;
+    run.kill_at = killed_at = now();
+    return false;
+}
+
+static void report_survivors(void) {
+    static bool reported;
+    if (!reported) {
+        char pids[256];
+        processes_name(pids, sizeof pids);
+        report("survived %s", pids);
+        reported = true;
+    }
+    run.kill_at = now() + SECONDS;
+}
+
+// Takes the run towards its end, as far as that is due. Returns when to be called again at the latest.
+static int64_t watch_run(void) {
+    if (watch_stop_command()) {
+        return stop_command.kill_at;
+    }
+    bool had_exited = run.exit_code != NO_EXIT_CODE;
+    bool any_left = run_reap(&run);
+    if (!any_left && stop_command.script == NULL) {
+        if (agent < 0 && stop_command.exit_code != 0) {
+            say("the stop command has failed with code %d: another copy may start while this one runs",
+                stop_command.exit_code);
+        }
+        report("ended %d %d", run.exit_code, stop_command.exit_code);
+        finish();
+    }
+    if (!had_exited && run.exit_code != NO_EXIT_CODE) {
+        report("exited %d", run.exit_code);
+    }
+    if (stop_command.script != NULL && (!any_left || now() - STOP_COMMAND_AFTER >= killed_at)) {
+        start_stop_command();
+        return now();
+    }
+    if (run.phase == RUNNING && now() >= run.terminate_at) {
+        report("stopping");
+        run_stop(&run);
+    }
+    run_advance(&run);
+    if (run.phase == KILLING && killed_at == NEVER) {
+        killed_at = now();
+        report("killed");
+    } else if (now() - SURVIVED_AFTER >= killed_at) {
+        report_survivors();
+    }
+    return run_due(&run);
+}
+
+void run_for_agent(int socket, char **command) {
+    agent = socket;
+    close_inherited();
+    int signals = events_open();
+    read_first_message();
+    const char *program = processes_find(command[0]);
+    if (program == NULL) {
+        report("failed %.200s: no such program, or it is not executable", command[0]);
+        finish();
+    }
+    // the agent was paused after it had decided
+    if (now() >= run.terminate_at) {
+        report("late");
+        finish();
+    }
+    // in the agent's process group, so that it has the terminal as if the agent were not there
+    run_start(&run, program, command, false);
+    if (run.pid < 0) {
+        report("failed %s", strerror(errno));
+        finish();
+    }
+    // so that the launcher survives a signal to that group, as from kill -9 %1 in a shell
+    setsid();
+    report("started %d", run.pid);
+    while (true) {
+        // signals are for the agent; this only wakes the launcher when a process ends
+        struct signalfd_siginfo ignored;
+        events_next_signal(signals, &ignored);
+        read_messages();
+        int64_t due = watch_run();
+        struct pollfd sockets[2] = {{.fd = agent, .events = POLLIN}, {.fd = -1}};
+        events_await(signals, sockets, due);
+    }
+}

@@ -1,0 +1,143 @@
+package io.groupmembership.sidecar.command;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringTokenizer;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The agent's children on Linux, which are all launchers. The agent is a subreaper, so the processes of a launcher that is
+ * killed become its children too. Thread-safe.
+ */
+final class Launchers {
+    private static final int PR_SET_CHILD_SUBREAPER = 36;
+    private static final int WNOHANG = 1;
+    private static final int SIGKILL = 9;
+    private static final long KILL_LIMIT_NANOS = 2_000_000_000L;
+    private static final long KILL_AGAIN_MILLIS = 2;
+
+    private static final File PROGRAM = find();
+
+    /** The children that are no strays: the launchers, and those that the agent has inherited through exec. */
+    private static final Set<Long> KNOWN = new HashSet<>();
+
+    private static boolean isPrepared;
+
+    private Launchers() {}
+
+    /** Beside the agent's jar. */
+    private static File find() {
+        String first = System.getProperty("java.class.path").split(File.pathSeparator, 2)[0];
+        File beside = new File(new File(first).getAbsoluteFile().getParentFile(), "gm-launcher");
+        String named = System.getProperty("gm.launcher");
+        return named == null ? beside : new File(named);
+    }
+
+    /** Whether this system has launchers. */
+    static boolean areUsed() {
+        return System.getProperty("os.name").equals("Linux") && new File("/proc/self/fd").exists();
+    }
+
+    /** Call this before the first start. Returns why no launcher can be started. */
+    static synchronized Optional<String> prepare() {
+        if (!PROGRAM.canExecute()) {
+            return Optional.of("a command needs " + PROGRAM + ", which is missing or not executable: copy it with the"
+                    + " jar. In a checkout, sidecar/launcher/build FILE compiles it");
+        }
+        if (!isPrepared) {
+            isPrepared = true;
+            Libc.call("prctl", PR_SET_CHILD_SUBREAPER, 1);
+            KNOWN.addAll(children());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the pid. The launcher inherits the socket, which this closes. */
+    static synchronized long start(int socket, List<String> command, Map<String, String> environment)
+            throws IOException {
+        List<byte[]> arguments = Stream.concat(
+                        Stream.of("gm-launcher", "--for-agent", Integer.toString(socket), "--"), command.stream())
+                .map(argument -> argument.getBytes(Environment.ENCODING))
+                .toList();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment pid = arena.allocate(JAVA_INT);
+            long program = Libc.string(arena, PROGRAM.getPath().getBytes(Environment.ENCODING));
+            int error = Libc.call(
+                    "posix_spawn",
+                    pid.address(),
+                    program,
+                    0,
+                    0,
+                    Libc.strings(arena, arguments),
+                    Libc.strings(arena, Environment.with(environment)));
+            if (error != 0) {
+                throw new IOException(PROGRAM + " does not start, error number " + error);
+            }
+            KNOWN.add((long) pid.get(JAVA_INT, 0));
+            return pid.get(JAVA_INT, 0);
+        } finally {
+            Libc.call("close", socket);
+        }
+    }
+
+    /** Call this once a launcher has closed its socket. */
+    static void collect(long launcher) {
+        Libc.call("kill", launcher, SIGKILL);
+        Libc.call("waitpid", launcher, 0, 0);
+        synchronized (Launchers.class) {
+            KNOWN.remove(launcher);
+        }
+    }
+
+    /** Kills what launchers have left behind: each process becomes a child when its parent ends. Returns the survivors. */
+    static Set<Long> killStrays() throws InterruptedException {
+        long begunNanos = System.nanoTime();
+        Set<Long> strays = killChildren();
+        while (!strays.isEmpty() && System.nanoTime() - begunNanos < KILL_LIMIT_NANOS) {
+            Thread.sleep(KILL_AGAIN_MILLIS);
+            strays = killChildren();
+        }
+        return strays;
+    }
+
+    private static synchronized Set<Long> killChildren() {
+        Set<Long> strays = children();
+        strays.removeAll(KNOWN);
+        for (long pid : strays) {
+            Libc.call("kill", pid, SIGKILL);
+            Libc.call("waitpid", pid, 0, WNOHANG);
+        }
+        return strays;
+    }
+
+    /** The kernel's list has those that hidepid hides, but not every kernel has that list. */
+    private static Set<Long> children() {
+        Set<Long> children = new TreeSet<>();
+        ProcessHandle.current().children().forEach(child -> children.add(child.pid()));
+        for (File thread : Objects.requireNonNullElse(new File("/proc/self/task").listFiles(), new File[0])) {
+            try (InputStream in = new FileInputStream(new File(thread, "children"))) {
+                for (var pids = new StringTokenizer(new String(in.readAllBytes(), StandardCharsets.US_ASCII));
+                        pids.hasMoreTokens(); ) {
+                    children.add(Long.valueOf(pids.nextToken()));
+                }
+            } catch (IOException e) {
+                // the thread has ended
+            }
+        }
+        return children;
+    }
+}

@@ -1,0 +1,235 @@
+package io.groupmembership.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.sidecar.FakeNode.Answer;
+import io.groupmembership.sidecar.FakeNode.Seen;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a leader's command is stopped, and what it gets from the agent. */
+@Tag("slow")
+class StopTest extends AgentProcesses {
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final String IDLE = "echo up; while :; do sleep 0.05 & wait; done 2>/dev/null";
+
+    private Process leader(String script, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("--while-leader"));
+        arguments.addAll(List.of(options));
+        arguments.addAll(List.of("--", "sh", "-c", script));
+        Process agent = member(arguments.toArray(String[]::new));
+        view(9, false);
+        awaitOut("up\n");
+        return agent;
+    }
+
+    private void view(long view, boolean drained) {
+        node.event("snapshot", view, """
+                {"view":%d,"leader":"a","members":[{"memberId":"a","incarnation":17,"drained":%s,"ready":true,\
+                "leadOrder":17}]}""".formatted(view, drained));
+    }
+
+    private boolean hasGivenUp() {
+        return node.amendments().stream().map(Seen::body).anyMatch(body -> body.contains("\"lead\":false"));
+    }
+
+    private void awaitGivenUp() {
+        await().atMost(LIMIT).until(this::hasGivenUp);
+    }
+
+    @Test
+    void aProgramBehindAStartScriptWithoutAnyMarkEndsBeforeTheMemberLeaves() throws Exception {
+        Process agent = leader("ulimit -w unlimited; env -i /bin/sh -c 'echo $$; echo up; exec sleep 60'; true");
+        ProcessHandle program = ProcessHandle.of(
+                        Long.parseLong(outText().lines().findFirst().orElseThrow()))
+                .orElseThrow();
+
+        signal(agent, "TERM");
+
+        assertThat(exitCode(agent)).isEqualTo(143);
+        assertThat(program.isAlive()).isFalse();
+    }
+
+    @Test
+    void onlyTheFirstProcessGetsTheChosenSignalAndTheOthersAfterIt() throws Exception {
+        leader(
+                "(trap 'echo second; exit' USR1; " + IDLE + ") & trap 'sleep 0.3; echo first; exit' USR1; wait",
+                "--stop-signal=sigusr1",
+                "--stop-target=first");
+
+        view(10, true);
+
+        awaitGivenUp();
+        assertThat(outText()).isEqualTo("up\nfirst\nsecond\n");
+        assertThat(errors()).isEmpty();
+    }
+
+    private FakeMonitor leaderThatEndsWhenTold(Path told) throws IOException {
+        node.onJoin(
+                Answer.of(201, FakeNode.joined(17, 3).replace("5000", "50").replace("\"misses\":3", "\"misses\":99")));
+        String stop = "echo asked; until [ -e " + told + " ]; do sleep 0.05; done; echo finished; exit";
+        agent(
+                "--while-leader",
+                "--stop-time=200ms",
+                "--stop-grace=1m",
+                "--",
+                "sh",
+                "-c",
+                "trap '" + stop + "' TERM; " + IDLE);
+        awaitSaid("admitted");
+        FakeMonitor monitor = confirmed(17, 50, 3_000);
+        view(9, false);
+        awaitOut("up\n");
+        view(10, true);
+        awaitOut("asked");
+        return monitor;
+    }
+
+    @Test
+    void aPlannedStopKeepsTheLeadForLongerThanALease() throws Exception {
+        Path told = directory.resolve("told");
+        leaderThatEndsWhenTold(told);
+
+        await().during(Duration.ofSeconds(4)).atMost(LIMIT).until(() -> !hasGivenUp());
+        Files.createFile(told);
+
+        awaitGivenUp();
+        assertThat(outText()).endsWith("finished\n");
+    }
+
+    @Test
+    void theLeaseEndsAGraceTime() throws Exception {
+        leaderThatEndsWhenTold(directory.resolve("never")).pause();
+
+        awaitSaid("fenced");
+
+        awaitSaid("stopped");
+        assertThat(errors()).contains("got SIGKILL");
+    }
+
+    @Test
+    void theLeadMovesOnlyAfterTheStopCommand() throws Exception {
+        leader("trap 'echo ended; exit' TERM; " + IDLE, "--stop-command", "sleep 0.3; echo demoted $GM_FENCING_TOKEN");
+
+        view(10, true);
+
+        awaitGivenUp();
+        assertThat(outText()).isEqualTo("up\nended\ndemoted 17\n");
+    }
+
+    @Test
+    void aStopCommandThatFailsHoldsTheLeadUntilTheLeaseExpires() throws Exception {
+        Process agent = leader(IDLE, "--stop-command", "exit 4");
+
+        view(10, true);
+
+        assertThat(exitCode(agent)).isOne();
+        assertThat(errors()).contains("the stop command has failed with code 4", "two copies may run");
+        assertThat(hasGivenUp()).isFalse();
+        assertThat(node.seen("DELETE"))
+                .singleElement()
+                .matches(seen -> seen.path().contains("?revoke=17"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"agent", "launcher", "nobody"})
+    void theStopCommandRunsOnceWhoeverIsKilled(String victim) throws Exception {
+        Process agent = leader("trap '' TERM; " + IDLE, "--stop-time=400ms", "--stop-command", "echo demoted");
+        List<ProcessHandle> run = agent.descendants().toList();
+
+        switch (victim) {
+            case "agent" -> agent.destroyForcibly();
+            case "launcher" -> agent.children().forEach(ProcessHandle::destroyForcibly);
+            default -> signal(agent, "TERM");
+        }
+
+        awaitOut("demoted");
+        awaitEnd(run);
+        assertThat(outText()).isEqualTo("up\ndemoted\n");
+    }
+
+    @Test
+    void aLauncherThatWasStoppedStillEndsTheCommand() throws Exception {
+        Process agent = leader(IDLE);
+        long launcher = agent.children().findFirst().orElseThrow().pid();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + launcher)
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        view(10, true);
+
+        awaitGivenUp();
+        assertThat(agent.descendants()).isEmpty();
+    }
+
+    @Test
+    void aStandbySurvivesSignalsThatAreMeantForTheCommand() throws Exception {
+        Process agent = member("--while-leader", "--", "sh", "-c", "trap 'echo 1' USR1; trap 'echo 2' USR2; " + IDLE);
+        for (String name : List.of("HUP", "USR1", "USR2")) {
+            signal(agent, name);
+        }
+        view(9, false);
+        awaitOut("up\n");
+
+        signal(agent, "USR1");
+        awaitOut("1\n");
+        signal(agent, "USR2");
+        awaitOut("2\n");
+    }
+
+    @Test
+    void theCommandGetsWhatTheAgentWasGiven() throws Exception {
+        prefix = List.of(
+                "env",
+                "--ignore-signal=HUP",
+                "a.b=1",
+                "LC_ALL=C.UTF-8",
+                "GM_GIVEN_LC_ALL=",
+                "GM_GIVEN_JAVA_TOOL_OPTIONS==-Dx");
+        Path script = Files.writeString(
+                directory.resolve("without-first-line"),
+                "grep -E 'SigBlk|SigIgn' /proc/self/status; tr '\\0' '\\n' </proc/$$/environ; echo $1; ls /proc/self/fd | xargs\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+
+        assertThat(exitCode(member("--", script.toString(), "argument"))).isZero();
+
+        assertThat(outText().lines())
+                .contains("a.b=1", "JAVA_TOOL_OPTIONS=-Dx", "argument", "0 1 2 3")
+                .anyMatch(line -> line.matches("SigBlk:\\s0+"))
+                .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]"))
+                .noneMatch(line -> line.startsWith("LC_ALL") || line.startsWith("GM_GIVEN"));
+    }
+
+    @Test
+    void aContainersClientWithoutAStopCommandGetsAWarning() throws Exception {
+        member("--while-leader", "--", "sudo", "/usr/bin/docker", "run", "image");
+
+        assertThat(errors()).contains("warning: a container runs on if its client is killed");
+    }
+
+    @Test
+    void onOtherSystemsAShellEndsTheCommandOfAnAgentThatWasKilled() throws Exception {
+        prefix = List.of("env", "JAVA_TOOL_OPTIONS=-Dos.name=Other");
+        Process agent = member("--", "sh", "-c", "sleep 60 | (echo up; cat)");
+        awaitOut("up\n");
+        await().atMost(LIMIT).until(() -> agent.children().count() == 2);
+        List<ProcessHandle> command = agent.descendants()
+                .filter(process -> !process.info().commandLine().orElse("").contains("gm-guard"))
+                .toList();
+
+        agent.destroyForcibly();
+
+        awaitEnd(command);
+    }
+}
