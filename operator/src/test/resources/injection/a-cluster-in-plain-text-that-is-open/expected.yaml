@@ -1,105 +1,12 @@
-apiVersion: v1
-kind: Pod
-metadata:
-  name: app-1
-  labels:
-    groupmembership.io/group: payments
-  annotations:
-    groupmembership.io/cluster: main
-    config.linkerd.io/skip-inbound-ports: "7118"
-    config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/injected: docker.io/groupmembership/sidecar:1
-    traffic.sidecar.istio.io/excludeInboundPorts: "7118"
-    traffic.sidecar.istio.io/excludeOutboundPorts: "7700"
-spec:
-  containers:
-  - name: app
-    image: shop/app:1
-    ports:
-    - containerPort: 8080
-  initContainers:
-  - env:
-    - name: GM_NAMESPACE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.namespace
-    - name: GM_MEMBER_ID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.name
-    - name: GM_POD_UID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.uid
-    - name: GM_K8S_NODE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: spec.nodeName
-    - name: GM_POD_IP
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: status.podIP
-    - name: GM_GROUP
-      value: payments
-    - name: GM_SERVER
-      value: http://main.shop.svc:7700
-    - name: GM_ADDRESS
-      value: $(GM_POD_IP):8080
-    - name: GM_HEARTBEAT_ADDRESS
-      value: $(GM_POD_IP):7118
-    - name: GM_LISTEN
-      value: 127.0.0.1:7117
-    - name: GM_PROBE_LISTEN
-      value: $(GM_POD_IP):7118
-    - name: GM_WHEN_REPLACED
-      value: wait
-    image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 10
-      timeoutSeconds: 5
-    name: groupmembership
-    ports:
-    - containerPort: 7118
-      name: gm-heartbeat
-      protocol: UDP
-    - containerPort: 7118
-      name: gm-health
-      protocol: TCP
-    resources:
-      limits:
-        memory: 96Mi
-      requests:
-        cpu: 10m
-        memory: 48Mi
-    restartPolicy: Always
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      privileged: false
-      readOnlyRootFilesystem: true
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    startupProbe:
-      failureThreshold: 2147483647
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 1
-      timeoutSeconds: 1
-    terminationMessagePolicy: FallbackToLogsOnError
+- op: replace
+  path: /spec/initContainers/0/env/6/value
+  value: http://main.shop.svc:7700
+- op: remove
+  path: /spec/initContainers/0/env/12
+- op: remove
+  path: /spec/initContainers/0/env/12
+- op: remove
+  path: /spec/initContainers/0/volumeMounts
+- op: remove
+  path: /spec/volumes
 

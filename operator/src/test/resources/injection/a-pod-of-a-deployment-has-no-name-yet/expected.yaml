@@ -1,137 +1,29 @@
-apiVersion: v1
-kind: Pod
-metadata:
-  generateName: app-7c9d8b-
-  ownerReferences:
+- op: remove
+  path: /metadata/name
+- op: add
+  path: /metadata/labels/app
+  value: web
+- op: add
+  path: /metadata/labels/pod-template-hash
+  value: 7c9d8b
+- op: add
+  path: /metadata/annotations/example.com~1note
+  value: kept
+- op: add
+  path: /metadata/annotations/example.com~0odd~1key
+  value: kept too
+- op: add
+  path: /metadata/generateName
+  value: app-7c9d8b-
+- op: add
+  path: /metadata/ownerReferences
+  value:
   - apiVersion: apps/v1
     kind: ReplicaSet
     name: app-7c9d8b
     uid: 0b4d9f0e-5d1c-4f63-9f0e-1f1d8a6f0c11
     controller: true
-  labels:
-    app: web
-    groupmembership.io/group: payments
-    pod-template-hash: 7c9d8b
-  annotations:
-    example.com/note: kept
-    example.com~odd/key: kept too
-    config.linkerd.io/skip-inbound-ports: "7118"
-    config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: main
-    groupmembership.io/injected: docker.io/groupmembership/sidecar:1
-    traffic.sidecar.istio.io/excludeInboundPorts: "7118"
-    traffic.sidecar.istio.io/excludeOutboundPorts: "7700"
-spec:
-  serviceAccountName: app
-  containers:
-  - name: app
-    image: shop/app:1
-    ports:
-    - containerPort: 8080
-  initContainers:
-  - env:
-    - name: GM_NAMESPACE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.namespace
-    - name: GM_MEMBER_ID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.name
-    - name: GM_POD_UID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.uid
-    - name: GM_K8S_NODE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: spec.nodeName
-    - name: GM_POD_IP
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: status.podIP
-    - name: GM_GROUP
-      value: payments
-    - name: GM_SERVER
-      value: https://main.shop.svc:7700
-    - name: GM_ADDRESS
-      value: $(GM_POD_IP):8080
-    - name: GM_HEARTBEAT_ADDRESS
-      value: $(GM_POD_IP):7118
-    - name: GM_LISTEN
-      value: 127.0.0.1:7117
-    - name: GM_PROBE_LISTEN
-      value: $(GM_POD_IP):7118
-    - name: GM_WHEN_REPLACED
-      value: wait
-    - name: GM_CA
-      value: /var/run/secrets/groupmembership.io/ca.crt
-    - name: GM_TOKEN_FILE
-      value: /var/run/secrets/groupmembership.io/token
-    image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 10
-      timeoutSeconds: 5
-    name: groupmembership
-    ports:
-    - containerPort: 7118
-      name: gm-heartbeat
-      protocol: UDP
-    - containerPort: 7118
-      name: gm-health
-      protocol: TCP
-    resources:
-      limits:
-        memory: 96Mi
-      requests:
-        cpu: 10m
-        memory: 48Mi
-    restartPolicy: Always
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      privileged: false
-      readOnlyRootFilesystem: true
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    startupProbe:
-      failureThreshold: 2147483647
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 1
-      timeoutSeconds: 1
-    terminationMessagePolicy: FallbackToLogsOnError
-    volumeMounts:
-    - mountPath: /var/run/secrets/groupmembership.io
-      name: groupmembership-identity
-      readOnly: true
-  volumes:
-  - name: groupmembership-identity
-    projected:
-      sources:
-      - configMap:
-          items:
-          - key: ca.crt
-            path: ca.crt
-          name: groupmembership-ca.shop.main
-      - serviceAccountToken:
-          audience: groupmembership.io
-          expirationSeconds: 3600
-          path: token
+- op: add
+  path: /spec/serviceAccountName
+  value: app
 

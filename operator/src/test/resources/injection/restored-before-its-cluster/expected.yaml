@@ -1,28 +1,83 @@
-apiVersion: v1
-kind: Pod
-metadata:
-  name: app-1
-  labels:
-    groupmembership.io/group: payments
-  annotations:
-    groupmembership.io/injected: docker.io/groupmembership/sidecar:0
-    groupmembership.io/cluster: later
-spec:
-  initContainers:
-  - name: groupmembership
-    restartPolicy: Always
-    env:
-    - name: GM_SERVER
-      value: https://later.shop.svc:7700
-  containers:
-  - name: app
-    env:
-    - name: GM_SERVER
-      value: https://later.shop.svc:7700
-  volumes:
-  - name: groupmembership-identity
-    projected:
-      sources:
-      - configMap:
-          name: groupmembership-ca.shop.later
+- op: remove
+  path: /metadata/annotations/config.linkerd.io~1skip-inbound-ports
+- op: remove
+  path: /metadata/annotations/config.linkerd.io~1skip-outbound-ports
+- op: replace
+  path: /metadata/annotations/groupmembership.io~1cluster
+  value: later
+- op: replace
+  path: /metadata/annotations/groupmembership.io~1injected
+  value: docker.io/groupmembership/sidecar:0
+- op: remove
+  path: /metadata/annotations/traffic.sidecar.istio.io~1excludeInboundPorts
+- op: remove
+  path: /metadata/annotations/traffic.sidecar.istio.io~1excludeOutboundPorts
+- op: remove
+  path: /spec/containers/0/image
+- op: remove
+  path: /spec/containers/0/ports
+- op: add
+  path: /spec/containers/0/env
+  value:
+  - name: GM_SERVER
+    value: https://later.shop.svc:7700
+- op: replace
+  path: /spec/initContainers/0/env/0/name
+  value: GM_SERVER
+- op: remove
+  path: /spec/initContainers/0/env/0/valueFrom
+- op: add
+  path: /spec/initContainers/0/env/0/value
+  value: https://later.shop.svc:7700
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/image
+- op: remove
+  path: /spec/initContainers/0/imagePullPolicy
+- op: remove
+  path: /spec/initContainers/0/livenessProbe
+- op: remove
+  path: /spec/initContainers/0/ports
+- op: remove
+  path: /spec/initContainers/0/resources
+- op: remove
+  path: /spec/initContainers/0/securityContext
+- op: remove
+  path: /spec/initContainers/0/startupProbe
+- op: remove
+  path: /spec/initContainers/0/terminationMessagePolicy
+- op: remove
+  path: /spec/initContainers/0/volumeMounts
+- op: remove
+  path: /spec/volumes/0/projected/sources/0/configMap/items
+- op: replace
+  path: /spec/volumes/0/projected/sources/0/configMap/name
+  value: groupmembership-ca.shop.later
+- op: remove
+  path: /spec/volumes/0/projected/sources/1
 

@@ -1,71 +1,78 @@
-apiVersion: v1
-kind: Pod
-metadata:
-  name: worker-1
-  labels:
-    groupmembership.io/group: jobs
-  annotations:
-    groupmembership.io/run: while-leader
-    config.linkerd.io/skip-inbound-ports: "7118"
-    config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: main
-    groupmembership.io/containers: app
-    groupmembership.io/injected: docker.io/groupmembership/sidecar:1
-    traffic.sidecar.istio.io/excludeInboundPorts: "7118"
-    traffic.sidecar.istio.io/excludeOutboundPorts: "7700"
-spec:
-  containers:
-  - name: app
-    image: shop/worker:1
-    command:
-    - /.groupmembership/gm-launcher
-    - --port
-    - "7117"
-    - --
-    - /worker
-    args:
-    - --queue
-    - orders
-    volumeMounts:
-    - mountPath: /.groupmembership
-      name: groupmembership-launcher
-      readOnly: true
-  - name: exporter
+- op: replace
+  path: /metadata/name
+  value: worker-1
+- op: replace
+  path: /metadata/labels/groupmembership.io~1group
+  value: jobs
+- op: add
+  path: /metadata/annotations/groupmembership.io~1run
+  value: while-leader
+- op: copy
+  from: /spec/containers/0/name
+  path: /metadata/annotations/groupmembership.io~1containers
+- op: replace
+  path: /spec/containers/0/image
+  value: shop/worker:1
+- op: remove
+  path: /spec/containers/0/ports
+- op: add
+  path: /spec/containers/0/command
+  value:
+  - /.groupmembership/gm-launcher
+  - --port
+  - "7117"
+  - --
+  - /worker
+- op: add
+  path: /spec/containers/0/args
+  value:
+  - --queue
+  - orders
+- op: add
+  path: /spec/containers/0/volumeMounts
+  value:
+  - mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: true
+- op: add
+  path: /spec/containers/1
+  value:
+    name: exporter
     image: shop/exporter:1
     livenessProbe:
       tcpSocket:
         port: 9100
-  initContainers:
-  - command:
-    - /app/gm-launcher
-    - --install
-    - /.groupmembership/gm-launcher
-    image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
-    name: groupmembership-launcher
-    resources:
-      limits:
-        memory: 96Mi
-      requests:
-        cpu: 10m
-        memory: 48Mi
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      privileged: false
-      readOnlyRootFilesystem: true
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    terminationMessagePolicy: FallbackToLogsOnError
-    volumeMounts:
-    - mountPath: /.groupmembership
-      name: groupmembership-launcher
-  - env:
+- op: remove
+  path: /spec/initContainers/0/env
+- op: remove
+  path: /spec/initContainers/0/livenessProbe
+- op: replace
+  path: /spec/initContainers/0/name
+  value: groupmembership-launcher
+- op: remove
+  path: /spec/initContainers/0/ports
+- op: remove
+  path: /spec/initContainers/0/restartPolicy
+- op: remove
+  path: /spec/initContainers/0/startupProbe
+- op: replace
+  path: /spec/initContainers/0/volumeMounts/0/mountPath
+  value: /.groupmembership
+- op: replace
+  path: /spec/initContainers/0/volumeMounts/0/name
+  value: groupmembership-launcher
+- op: remove
+  path: /spec/initContainers/0/volumeMounts/0/readOnly
+- op: add
+  path: /spec/initContainers/0/command
+  value:
+  - /app/gm-launcher
+  - --install
+  - /.groupmembership/gm-launcher
+- op: add
+  path: /spec/initContainers/1
+  value:
+    env:
     - name: GM_NAMESPACE
       valueFrom:
         fieldRef:
@@ -159,20 +166,10 @@ spec:
     - mountPath: /var/run/secrets/groupmembership.io
       name: groupmembership-identity
       readOnly: true
-  volumes:
-  - name: groupmembership-identity
-    projected:
-      sources:
-      - configMap:
-          items:
-          - key: ca.crt
-            path: ca.crt
-          name: groupmembership-ca.shop.main
-      - serviceAccountToken:
-          audience: groupmembership.io
-          expirationSeconds: 3600
-          path: token
-  - emptyDir:
+- op: add
+  path: /spec/volumes/1
+  value:
+    emptyDir:
       medium: Memory
       sizeLimit: 1Mi
     name: groupmembership-launcher

@@ -1,81 +1,108 @@
-apiVersion: v1
-kind: Pod
-metadata:
-  name: worker-1
-  labels:
-    groupmembership.io/group: jobs
-  annotations:
-    groupmembership.io/run: while-leader
-    groupmembership.io/containers: "app,helper"
-    groupmembership.io/stop-time: 20s
-    groupmembership.io/check: https://127.0.0.1:8443/health?of=$(USER)
-    groupmembership.io/check-ca: /etc/app/tls/ca.crt
-    groupmembership.io/check-host: worker.shop.svc
-    groupmembership.io/check-interval: 1.5s
-    groupmembership.io/check-timeout: 1s
-    groupmembership.io/check-failures: "5"
-    groupmembership.io/check-start: 2m
-    config.linkerd.io/skip-inbound-ports: "7118"
-    config.linkerd.io/skip-outbound-ports: "7700"
-    groupmembership.io/cluster: main
-    groupmembership.io/injected: docker.io/groupmembership/sidecar:1
-    traffic.sidecar.istio.io/excludeInboundPorts: "7118"
-    traffic.sidecar.istio.io/excludeOutboundPorts: "7700"
-spec:
-  volumes:
+- op: replace
+  path: /metadata/name
+  value: worker-1
+- op: replace
+  path: /metadata/labels/groupmembership.io~1group
+  value: jobs
+- op: add
+  path: /metadata/annotations/groupmembership.io~1run
+  value: while-leader
+- op: add
+  path: /metadata/annotations/groupmembership.io~1containers
+  value: "app,helper"
+- op: add
+  path: /metadata/annotations/groupmembership.io~1stop-time
+  value: 20s
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check
+  value: https://127.0.0.1:8443/health?of=$(USER)
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-ca
+  value: /etc/app/tls/ca.crt
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-host
+  value: worker.shop.svc
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-interval
+  value: 1.5s
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-timeout
+  value: 1s
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-failures
+  value: "5"
+- op: add
+  path: /metadata/annotations/groupmembership.io~1check-start
+  value: 2m
+- op: replace
+  path: /spec/containers/0/image
+  value: shop/worker:1
+- op: remove
+  path: /spec/containers/0/ports
+- op: add
+  path: /spec/containers/0/command
+  value:
+  - /.groupmembership/gm-launcher
+  - --port
+  - "7117"
+  - --
+  - /worker
+- op: add
+  path: /spec/containers/0/volumeMounts
+  value:
   - name: config
-    configMap:
-      name: worker
+    mountPath: /etc/app
   - name: tls
-    secret:
-      secretName: worker
-  - name: groupmembership-identity
-    projected:
-      sources:
-      - configMap:
-          items:
-          - key: ca.crt
-            path: ca.crt
-          name: groupmembership-ca.shop.main
-      - serviceAccountToken:
-          audience: groupmembership.io
-          expirationSeconds: 3600
-          path: token
-  - emptyDir:
-      medium: Memory
-      sizeLimit: 1Mi
+    mountPath: /etc/app/tls
+  - mountPath: /.groupmembership
     name: groupmembership-launcher
-  initContainers:
-  - command:
-    - /app/gm-launcher
-    - --install
+    readOnly: true
+- op: add
+  path: /spec/containers/1
+  value:
+    name: helper
+    image: shop/helper:1
+    command:
     - /.groupmembership/gm-launcher
-    image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
-    name: groupmembership-launcher
-    resources:
-      limits:
-        memory: 96Mi
-      requests:
-        cpu: 10m
-        memory: 48Mi
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      privileged: false
-      readOnlyRootFilesystem: true
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    terminationMessagePolicy: FallbackToLogsOnError
+    - --port
+    - "7117"
+    - --
+    - /helper
     volumeMounts:
     - mountPath: /.groupmembership
       name: groupmembership-launcher
-  - env:
+      readOnly: true
+- op: remove
+  path: /spec/initContainers/0/env
+- op: remove
+  path: /spec/initContainers/0/livenessProbe
+- op: replace
+  path: /spec/initContainers/0/name
+  value: groupmembership-launcher
+- op: remove
+  path: /spec/initContainers/0/ports
+- op: remove
+  path: /spec/initContainers/0/restartPolicy
+- op: remove
+  path: /spec/initContainers/0/startupProbe
+- op: replace
+  path: /spec/initContainers/0/volumeMounts/0/mountPath
+  value: /.groupmembership
+- op: replace
+  path: /spec/initContainers/0/volumeMounts/0/name
+  value: groupmembership-launcher
+- op: remove
+  path: /spec/initContainers/0/volumeMounts/0/readOnly
+- op: add
+  path: /spec/initContainers/0/command
+  value:
+  - /app/gm-launcher
+  - --install
+  - /.groupmembership/gm-launcher
+- op: add
+  path: /spec/initContainers/1
+  value:
+    env:
     - name: GM_NAMESPACE
       valueFrom:
         fieldRef:
@@ -188,35 +215,28 @@ spec:
     - mountPath: /var/run/groupmembership-check
       name: tls
       readOnly: true
-  - name: migrate
+- op: add
+  path: /spec/initContainers/2
+  value:
+    name: migrate
     image: shop/migrate:1
-  containers:
-  - name: app
-    image: shop/worker:1
-    command:
-    - /.groupmembership/gm-launcher
-    - --port
-    - "7117"
-    - --
-    - /worker
-    volumeMounts:
-    - name: config
-      mountPath: /etc/app
-    - name: tls
-      mountPath: /etc/app/tls
-    - mountPath: /.groupmembership
-      name: groupmembership-launcher
-      readOnly: true
-  - name: helper
-    image: shop/helper:1
-    command:
-    - /.groupmembership/gm-launcher
-    - --port
-    - "7117"
-    - --
-    - /helper
-    volumeMounts:
-    - mountPath: /.groupmembership
-      name: groupmembership-launcher
-      readOnly: true
+- op: add
+  path: /spec/volumes/0
+  value:
+    name: config
+    configMap:
+      name: worker
+- op: add
+  path: /spec/volumes/1
+  value:
+    name: tls
+    secret:
+      secretName: worker
+- op: add
+  path: /spec/volumes/3
+  value:
+    emptyDir:
+      medium: Memory
+      sizeLimit: 1Mi
+    name: groupmembership-launcher
 

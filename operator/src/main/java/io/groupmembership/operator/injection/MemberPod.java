@@ -54,9 +54,6 @@ public final class MemberPod {
     /** Heartbeats (UDP) and probes (TCP), on the pod's address. */
     public static final int HEARTBEAT_PORT = 7118;
 
-    /** The port on which nodes serve clients. */
-    public static final int NODE_PORT = 7700;
-
     /** Velero sets this on each object that it restores. */
     private static final String RESTORE_LABEL = "velero.io/restore-name";
 

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,9 +18,9 @@ final class MeshAnnotations {
 
     private static final Entry[] ENTRIES = {
         new Entry("traffic.sidecar.istio.io/excludeInboundPorts", MemberPod.HEARTBEAT_PORT, false),
-        new Entry("traffic.sidecar.istio.io/excludeOutboundPorts", MemberPod.NODE_PORT, false),
+        new Entry("traffic.sidecar.istio.io/excludeOutboundPorts", ClusterKey.CLIENT_PORT, false),
         new Entry("config.linkerd.io/skip-inbound-ports", MemberPod.HEARTBEAT_PORT, true),
-        new Entry("config.linkerd.io/skip-outbound-ports", MemberPod.NODE_PORT, true),
+        new Entry("config.linkerd.io/skip-outbound-ports", ClusterKey.CLIENT_PORT, true),
     };
 
     private MeshAnnotations() {}

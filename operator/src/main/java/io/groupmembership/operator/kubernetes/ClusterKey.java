@@ -1,13 +1,14 @@
 package io.groupmembership.operator.kubernetes;
 
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.operator.injection.MemberPod;
 import io.groupmembership.protocol.Names;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** The namespace and name of a GroupMembershipCluster, written {@code NAMESPACE/NAME}. */
 public record ClusterKey(String namespace, String name) implements Comparable<ClusterKey> {
+    public static final int CLIENT_PORT = 7700;
+
     private static final Comparator<ClusterKey> ORDER =
             Comparator.comparing(ClusterKey::namespace).thenComparing(ClusterKey::name);
 
@@ -32,7 +33,7 @@ public record ClusterKey(String namespace, String name) implements Comparable<Cl
      * @param scheme http or https
      */
     public String clientUrl(String scheme) {
-        return scheme + "://" + name + "." + namespace + ".svc:" + MemberPod.NODE_PORT;
+        return scheme + "://" + name + "." + namespace + ".svc:" + CLIENT_PORT;
     }
 
     /** The shortest text that {@link #parse} reads as this key. It stays right if the namespace is copied. */

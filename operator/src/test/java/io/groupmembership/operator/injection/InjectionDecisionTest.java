@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.zjsonpatch.JsonDiff;
 import io.fabric8.zjsonpatch.JsonPatch;
 import io.groupmembership.operator.injection.InjectionDecision.AlreadyInjected;
 import io.groupmembership.operator.injection.InjectionDecision.Inject;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs every directory of {@code src/test/resources/injection}. What is expected lies beside what comes in: expected.yaml is
- * the pod after the patch, expected-warnings.txt what its creator is told, expected-refusal.txt the reason, code and message
+ * how the patched pod differs from that of the plainest case, which has it whole; expected-warnings.txt what its creator is told, expected-refusal.txt the reason, code and message
  * of a refusal, expected-untouched.txt why nothing happens. {@code -Dgolden.write=true} writes them anew, to be read in
  * the diff.
  */
@@ -31,6 +32,7 @@ class InjectionDecisionTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> EXPECTATIONS =
             List.of("expected.yaml", "expected-warnings.txt", "expected-refusal.txt", "expected-untouched.txt");
+    private static final InjectionCase PLAINEST = InjectionCase.named("a-pod-of-nothing-but-a-label");
     private static final InjectionSettings SETTINGS = new InjectionSettings("docker.io/groupmembership/sidecar:1");
 
     static Stream<InjectionCase> cases() throws IOException {
@@ -114,7 +116,8 @@ class InjectionDecisionTest {
     }
 
     private static void compare(InjectionCase one, String file, JsonNode actual) throws IOException {
-        String text = InjectionCase.YAML.writeValueAsString(actual) + "\n";
+        String text =
+                InjectionCase.YAML.writeValueAsString(one.equals(PLAINEST) ? actual : difference(file, actual)) + "\n";
         Path path = one.expected(file);
         if (WRITE) {
             Files.writeString(path, text);
@@ -132,6 +135,12 @@ class InjectionDecisionTest {
             Files.writeString(path, actual + "\n");
         }
         assertThat(path).hasContent(actual);
+    }
+
+    private static JsonNode difference(String file, JsonNode actual) throws IOException {
+        // parsed again, so that equal numbers have the same type
+        return JsonDiff.asJson(
+                InjectionCase.YAML.readTree(PLAINEST.expected(file).toFile()), JSON.readTree(actual.toString()));
     }
 
     private static void expectNothingElse(InjectionCase one, String... files) {
