@@ -251,7 +251,8 @@ final class GmCommandTest {
                 return;
             }
             boolean asked = path.contains("/removals/");
-            int status = asked && removal.isEmpty() ? 404 : 200;
+            // like an older node, it has no list of one group's silent members
+            int status = (asked && removal.isEmpty()) || path.endsWith("/silent") ? 404 : 200;
             CannedServer.send(
                     exchange, status, "application/json", !asked ? VIEW : removal.isEmpty() ? notFound : removal);
         });

@@ -181,6 +181,7 @@ final class BackupCommandTest {
         })) {
             Path kubectl = FakeKubectl.write(
                     directory, """
+                    if [ "$1 $2" = 'get pod' ]; then echo 'demo-0 groupmembership-node True Running'; exit; fi
                     if [ "$1" = get ]; then printf 'shop plain open .'; exit; fi
                     echo 'Forwarding from AUTHORITY -> 7700'
                     exec sleep 40

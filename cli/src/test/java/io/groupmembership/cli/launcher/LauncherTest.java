@@ -26,6 +26,7 @@ final class LauncherTest {
     private static final List<String> TOOLS = List.of(
             "awk",
             "cat",
+            "chmod",
             "curl",
             "find",
             "grep",
@@ -78,6 +79,9 @@ final class LauncherTest {
         }
         jdk = jdk("jdk-25", "25.0.1");
         program(bin.resolve("mvn"), maven("3.9.9", "exit 0"));
+        Path launcher = Files.createDirectories(home.resolve("sidecar/launcher"));
+        program(launcher.resolve("build"), "echo 'built the launcher' >&2; echo >\"$1\"; chmod +x \"$1\"");
+        program(bin.resolve("cc"), "exit 0");
         environment.put("PATH", bin.toString());
         environment.put("HOME", directory.toString());
         environment.put("GM_JDK_DIRS", "");
@@ -246,14 +250,12 @@ final class LauncherTest {
 
     @Test
     void javaReadsUtf8WhateverTheLocaleAndTheCommandOfJoinHasItsOwn() throws Exception {
-        program(jdk.resolve("bin/java"), "echo \"LC_ALL=$LC_ALL $*\"");
+        program(jdk.resolve("bin/java"), "echo \"LC_ALL=$LC_ALL given [${GM_GIVEN_LC_ALL-none}]\"");
 
         assertThat(gm("groups").out()).startsWith("LC_ALL=C.UTF-8 ");
-        assertThat(gm("join", "--group", "g", "--", "date", "+%c").out())
-                .startsWith("LC_ALL=C.UTF-8 ")
-                .contains("--group g -- sh -c unset LC_ALL && exec \"$@\" gm join date +%c");
+        assertThat(gm("join", "--group", "g", "--", "date", "+%c").out()).isEqualTo("LC_ALL=C.UTF-8 given []\n");
         environment.put("LC_ALL", "C");
-        assertThat(gm("join", "--group", "g", "--", "date").out()).contains(" gm join C date");
+        assertThat(gm("join", "--group", "g", "--", "date").out()).isEqualTo("LC_ALL=C.UTF-8 given [=C]\n");
     }
 
     @Test
@@ -276,9 +278,14 @@ final class LauncherTest {
             assertThat(run.exitCode()).isEqualTo(1);
             assertThat(run.err())
                     .isEqualTo("error: Java does not start (Multiple garbage collectors selected), possibly because of"
-                            + " JAVA_TOOL_OPTIONS: unset that for gm: env -u JAVA_TOOL_OPTIONS gm " + command
+                            + " JAVA_TOOL_OPTIONS: "
+                            + (command.equals("join")
+                                    ? "set GM_AGENT_JAVA_OPTIONS= to keep that for the command alone"
+                                    : "unset that for gm: env -u JAVA_TOOL_OPTIONS gm " + command)
                             + "\n");
         }
+        environment.put("GM_AGENT_JAVA_OPTIONS", "");
+        assertThat(gm("join").exitCode()).isZero();
     }
 
     @Test
@@ -287,6 +294,14 @@ final class LauncherTest {
         assertThat(gm("help", "kv", "put").out()).endsWith(CLI_JAR + " kv put --help\n");
         assertThat(gm("help", "join").out()).endsWith(AGENT_JAR + " --help\n");
         assertThat(gm("--version").out()).endsWith(CLI_JAR + " version\n");
+    }
+
+    @Test
+    void theLauncherIsBuiltWhenACommandFirstNeedsIt() throws Exception {
+        assertThat(gm("up").err()).doesNotContain("launcher");
+        assertThat(gm("join", "g", "--check", "http://127.0.0.1:1/").err()).doesNotContain("launcher");
+        assertThat(gm("join", "g", "--", "date").err()).contains("built the launcher");
+        assertThat(gm("join", "g", "--", "date").err()).doesNotContain("launcher");
     }
 
     @Test

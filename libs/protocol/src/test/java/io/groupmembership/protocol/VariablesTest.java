@@ -39,7 +39,7 @@ class VariablesTest {
             try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String source = Files.readString(file);
-                    find("\"(GM_[A-Z0-9_]+)\"", source).forEach(read::add);
+                    find("\"(GM_[A-Z0-9_]*[A-Z0-9])\"", source).forEach(read::add);
                     if (file.endsWith("NodeSettings.java")) {
                         find("(\\w+)\\(\\);", source)
                                 .map(name ->

@@ -200,7 +200,7 @@ class RightsApiTest {
                     // a join is decided when its body is read, and these requests have none
                     case MEMBER ->
                         path.matches(GROUP + "/(members(:batch)?|members/pod-1.*|removals/pod-1)")
-                                || (call.reads() && path.matches(GROUP + "(/policy|/shards|/prometheus)?"));
+                                || (call.reads() && path.matches(GROUP + "(/policy|/shards|/silent|/prometheus)?"));
                     case ADMINISTRATOR -> true;
                 };
     }
@@ -334,7 +334,7 @@ class RightsApiTest {
         return parameter + "="
                 + switch (parameter) {
                     case "consistency" -> "stale";
-                    case "incarnation", "revoke" -> "1";
+                    case "incarnation", "revoke", "exitCode", "ranMillis" -> "1";
                     case "instance" -> "11111111-2222-4333-8444-555555555555";
                     default -> "true";
                 };

@@ -181,7 +181,8 @@ class WatchApiTest {
         assertThat(stream.types()).containsExactly("snapshot", "view", "view", "view");
         assertThat(stream.ids()).containsExactly("1", "2", "3", "4");
         assertThat(stream.events.get(0).data()).contains("\"memberId\":\"a\"").doesNotContain("\"memberId\":\"b\"");
-        assertThat(stream.events.get(1).data()).endsWith("\"leader\":\"a\",\"joined\":[],\"left\":[]}");
+        assertThat(stream.events.get(1).data())
+                .endsWith("\"leader\":\"a\",\"joined\":[],\"left\":[],\"summary\":\"a leads\"}");
         assertThat(stream.events.get(2).data()).contains("\"memberId\":\"d\"").doesNotContain("\"memberId\":\"e\"");
         assertThat(stream.events.get(3).data())
                 .contains("\"memberId\":\"a\"", "\"leader\":\"c\"")

@@ -82,7 +82,7 @@ class LocalApiTest {
                 + "\"incarnation\":17,\"view\":3,\"leader\":" + state.equals("member") + "," + lease
                 + ",\"heartbeatPath\":" + (lease.contains("null") ? "null" : "\"tcp\"")
                 + ",\"clock\":\"" + BootClock.system().source().word() + "\",\"instance\":\""
-                + board.now().instance() + "\"}";
+                + board.now().instance() + "\",\"token\":17}";
     }
 
     @Test
