@@ -1,4 +1,8 @@
-/** How the nodes and {@code gm} create data directories. */
+/**
+ * How the nodes and {@code gm} create data directories.
+ *
+ * <p>Internal: public only for the product's other modules.
+ */
 @NullMarked
 package io.groupmembership.protocol.files;
 
