@@ -43,6 +43,15 @@
             </configuration>
           </execution>
           <execution>
+            <id>launcher-in-the-jar</id><phase>prepare-package</phase><goals><goal>exec</goal></goals>
+            <configuration>
+              <arguments>
+                <argument>--if-possible</argument>
+                <argument>${project.build.outputDirectory}/io/groupmembership/sidecar/command/gm-launcher</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>launcher-beside-the-jar</id><phase>package</phase><goals><goal>exec</goal></goals>
             <configuration>
               <arguments><argument>--if-possible</argument><argument>${project.build.directory}/gm-launcher</argument></arguments>

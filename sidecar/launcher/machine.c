@@ -194,7 +194,9 @@ static int64_t watch_run(void) {
     run_advance(&run);
     if (run.phase == KILLING && killed_at == NEVER) {
         killed_at = now();
-        report("killed");
+        if (!run.forbidden) {
+            report("killed");
+        }
     } else if (now() - SURVIVED_AFTER >= killed_at) {
         report_survivors();
     }

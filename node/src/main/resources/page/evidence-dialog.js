@@ -14,7 +14,7 @@ import { WindowedList } from './windowed-list.js';
  * @typedef {{ by: string, path: string, result: string }} Probe
  * @typedef {{ memberId: string, incarnation: number, view: number, reason: string, monitor: string,
  *   committedBy: string, removedAt: string, lastAckMillisAgo?: number, probes: Probe[],
- *   monitorHealth: Record<string, number> }} Removal
+ *   monitorHealth: Record<string, number>, command?: { exitCode: number, ranMillis: number } }} Removal
  */
 
 /** @param {number} millis */
@@ -161,6 +161,7 @@ function evidence(removal) {
   const over = health.leaseOverMillis;
   const facts = list([
     ['Reason', removal.reason],
+    ['Command', removal.command === undefined ? '' : `exited with ${removal.command.exitCode} after ${seconds(removal.command.ranMillis)}`],
     ['Removed at', removal.removedAt.replace('T', ' ')],
     ['Last heard', removal.lastAckMillisAgo === undefined ? '' : `${seconds(removal.lastAckMillisAgo)} before`],
     ['Lease', over === undefined ? '' : over < 0 ? `had ${seconds(-over)} left` : `expired ${seconds(over)} before the removal`],

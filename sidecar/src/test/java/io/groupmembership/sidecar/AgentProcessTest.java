@@ -74,7 +74,7 @@ class AgentProcessTest extends AgentProcesses {
         exitCode(agent);
         assertThat(node.seen("DELETE"))
                 .singleElement()
-                .matches(seen -> seen.path().endsWith("?incarnation=17"));
+                .matches(seen -> seen.path().contains("?incarnation=17&exitCode=143&ranMillis="));
         assertThat(said()).endsWith("not-leading payments/a token 17\nleft payments/a incarnation 17\n");
     }
 
@@ -332,7 +332,7 @@ class AgentProcessTest extends AgentProcesses {
         assertThat(exitCode(agent)).isEqualTo(9);
         assertThat(node.seen("DELETE"))
                 .singleElement()
-                .satisfies(leave -> assertThat(leave.path()).endsWith("?incarnation=18"));
+                .satisfies(leave -> assertThat(leave.path()).contains("?incarnation=18&exitCode=9&ranMillis="));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
@@ -175,8 +176,8 @@ class StopTest extends AgentProcesses {
 
     @Test
     void aStandbySurvivesSignalsThatAreMeantForTheCommand() throws Exception {
-        Process agent = member("--while-leader", "--", "sh", "-c", "trap 'echo 1' USR1; trap 'echo 2' USR2; " + IDLE);
-        for (String name : List.of("HUP", "USR1", "USR2")) {
+        Process agent = member("--while-leader", "--", "sh", "-c", "trap 'echo 1' USR1; " + IDLE);
+        for (String name : List.of("HUP", "USR1")) {
             signal(agent, name);
         }
         view(9, false);
@@ -184,8 +185,44 @@ class StopTest extends AgentProcesses {
 
         signal(agent, "USR1");
         awaitOut("1\n");
-        signal(agent, "USR2");
-        awaitOut("2\n");
+    }
+
+    @Test
+    void theSignalsOfJavasFlightRecorderDoNotReachTheCommand() throws Exception {
+        prefix = List.of("env", "JDK_JAVA_OPTIONS=-XX:StartFlightRecording -Xlog:jfr+startup=off");
+
+        assertThat(exitCode(member("--", "sleep", "1"))).isZero();
+    }
+
+    /** A run takes a thread, a launcher and the command. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void atALimitOfProcessesNoCommandRunsWithoutSupervision(int room) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root, to be a user without other processes");
+        prefix = List.of(
+                "setpriv",
+                "--reuid=" + (50_000_000 + ProcessHandle.current().pid() + room),
+                "--inh-caps=+dac_override",
+                "--ambient-caps=+dac_override");
+        Process agent = member("--while-leader", "--", "sh", "-c", "echo up; exec sleep 60");
+        awaitSaid("member payments/a");
+        List<String> limit = new ArrayList<>(prefix);
+        limit.addAll(List.of(
+                "sh",
+                "-c",
+                "prlimit --pid $0 --nproc=$(($(ls /proc/$0/task | wc -l) + $1))",
+                "" + agent.pid(),
+                "" + room));
+        assertThat(new ProcessBuilder(limit).inheritIO().start().waitFor()).isZero();
+
+        view(9, false);
+
+        // a thread of the agent may have ended meanwhile
+        await().atMost(LIMIT).until(() -> !agent.isAlive() || said().contains("started"));
+        if (!said().contains("started")) {
+            assertThat(agent.exitValue()).isEqualTo(127);
+            assertThat(outText()).doesNotContain("up\n");
+        }
     }
 
     @Test

@@ -196,6 +196,7 @@ class WhileLeaderTest extends AgentProcesses {
         Process agent = standby("--stop-time 200ms", STUBBORN);
         lead();
         awaitProcesses(2);
+        awaitSaid("started");
 
         String started = said().lines()
                 .filter(line -> line.startsWith("started"))
@@ -209,7 +210,7 @@ class WhileLeaderTest extends AgentProcesses {
         assertThat(commandProcesses()).isEmpty();
         assertThat(node.seen("DELETE"))
                 .singleElement()
-                .matches(seen -> seen.path().endsWith("?incarnation=17"));
+                .matches(seen -> seen.path().contains("?incarnation=17&exitCode=137&ranMillis="));
     }
 
     @Test

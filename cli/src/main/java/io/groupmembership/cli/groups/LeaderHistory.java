@@ -54,7 +54,7 @@ record LeaderHistory(NamedGroup group, Invocation invocation, OutputOption outpu
         }
         TermEnd end = latest.get().end();
         show(
-                latest.filter(term -> term.includes(time)).stream().toList(),
+                end == null || time.isBefore(Instant.parse(end.at())) ? List.of(latest.get()) : List.of(),
                 "nobody led " + group + " at " + text(time)
                         + (end == null
                                 ? ""

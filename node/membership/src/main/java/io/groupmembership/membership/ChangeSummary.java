@@ -30,9 +30,9 @@ public final class ChangeSummary {
     }
 
     private static Happening amendment(ViewChange change, Member member) {
-        Happening unknown = member.orUsual().drained()
+        Happening unknown = member.eligibility().drained()
                 ? Happening.IS_DRAINED
-                : member.orUsual().unready() ? Happening.IS_NOT_READY : Happening.IS_READY;
+                : member.eligibility().unready() ? Happening.IS_NOT_READY : Happening.IS_READY;
         return change.news().amendments().getOrDefault(member.incarnation(), unknown);
     }
 

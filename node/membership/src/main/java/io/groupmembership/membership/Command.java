@@ -34,8 +34,13 @@ public sealed interface Command {
 
     /**
      * @param incarnation ensures that a successor is not removed by mistake; empty means the member that has the id now
+     * @param evidence is recorded with the removal
      */
-    record Leave(GroupKey group, String memberId, OptionalLong incarnation) implements Command {}
+    record Leave(GroupKey group, String memberId, OptionalLong incarnation, Evidence evidence) implements Command {
+        public Leave(GroupKey group, String memberId, OptionalLong incarnation) {
+            this(group, memberId, incarnation, Evidence.NONE);
+        }
+    }
 
     /** Withdraws one instance's join, whether it is a member, waits to replace another, or is unknown. */
     record Withdraw(GroupKey group, String memberId, UUID instance) implements Command {}

@@ -1,8 +1,10 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.protocol.api.CommandResult;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +23,9 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
     public static final int MAX_TEXT = 64;
 
     public static final Evidence NONE = new Evidence(-1, List.of(), Map.of());
+
+    private static final String EXIT_CODE = "exitCode";
+    private static final String RAN_MILLIS = "ranMillis";
 
     public Evidence {
         probes = List.copyOf(probes.size() > MAX_PROBES ? probes.subList(0, MAX_PROBES) : probes);
@@ -56,6 +61,18 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
             path = cut(path);
             result = cut(result);
         }
+    }
+
+    /** The evidence of a member that left because its command had ended. */
+    public static Evidence of(CommandResult command) {
+        return new Evidence(
+                -1, List.of(), Map.of(EXIT_CODE, (long) command.exitCode(), RAN_MILLIS, command.ranMillis()));
+    }
+
+    /** The reverse of {@link #of}. */
+    public Optional<CommandResult> command() {
+        return Optional.ofNullable(monitorHealth.get(EXIT_CODE))
+                .map(code -> new CommandResult(code.intValue(), monitorHealth.getOrDefault(RAN_MILLIS, 0L)));
     }
 
     /** The number of probes and figures. */

@@ -28,7 +28,7 @@ public enum FormatLevel {
     SHARDS(7, 8),
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
-     * have limits, and can be deleted. The state records who led, and what each change did.
+     * have limits, and can be deleted. The state records who led, what each change did, and how commands ended.
      */
     SEAT_MOVES(8, 9);
 
@@ -67,9 +67,9 @@ public enum FormatLevel {
             case Command.PutShards _, Command.MoveShards _, Command.ReportShards _, Command.IfOwner _ -> SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
+            case Command.Leave leave -> leave.evidence().equals(Evidence.NONE) ? LEASES : SEAT_MOVES;
             // no default, so that a new command can't reach older nodes by mistake
-            case Command.Leave _,
-                    Command.Withdraw _,
+            case Command.Withdraw _,
                     Command.Remove _,
                     Command.Revoke _,
                     Command.KvPut _,

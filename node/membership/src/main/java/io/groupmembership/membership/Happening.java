@@ -44,8 +44,8 @@ public enum Happening {
 
     /** The most important difference between two versions of a member. */
     public static Happening between(Member before, Member after) {
-        LeadEligibility was = before.orUsual();
-        LeadEligibility is = after.orUsual();
+        LeadEligibility was = before.eligibility();
+        LeadEligibility is = after.eligibility();
         if (was.drained() != is.drained()) {
             return is.drained() ? DRAINED : UNDRAINED;
         }

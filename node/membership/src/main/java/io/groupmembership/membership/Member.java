@@ -45,28 +45,6 @@ public record Member(
      */
     public record Seat(int slot, int epoch) {}
 
-    /** A member with one monitor. */
-    public Member(
-            MemberSpec spec,
-            long incarnation,
-            int assignmentEpoch,
-            int monitorSlot,
-            int longestLeaseMillis,
-            int unheardMoves,
-            @Nullable Revocation revocation,
-            @Nullable LeadEligibility leading) {
-        this(
-                spec,
-                incarnation,
-                assignmentEpoch,
-                monitorSlot,
-                longestLeaseMillis,
-                unheardMoves,
-                revocation,
-                leading,
-                List.of());
-    }
-
     /** A member in the history of views, without the data that only its monitor needs. */
     public Member(
             MemberSpec spec,
@@ -74,7 +52,7 @@ public record Member(
             int assignmentEpoch,
             int monitorSlot,
             @Nullable LeadEligibility leading) {
-        this(spec, incarnation, assignmentEpoch, monitorSlot, 0, 0, null, leading);
+        this(spec, incarnation, assignmentEpoch, monitorSlot, 0, 0, null, leading, List.of());
     }
 
     public Member inHistory() {
@@ -189,7 +167,7 @@ public record Member(
     }
 
     /** Like {@code leading}, but never null, for rules. */
-    public LeadEligibility orUsual() {
+    public LeadEligibility eligibility() {
         return leading == null ? new LeadEligibility(false, false, incarnation) : leading;
     }
 
@@ -210,7 +188,7 @@ public record Member(
 
     /** Whether it may get shards, if it asks for some. */
     public boolean mayGetShards() {
-        return revocation == null && !orUsual().drained() && !orUsual().unready();
+        return revocation == null && !eligibility().drained() && !eligibility().unready();
     }
 
     public String memberId() {

@@ -22,6 +22,10 @@ public record Term(
     /** @param view the first view after the term */
     public record End(long view, long atMillis, Happening reason) {}
 
+    public boolean includes(long millis) {
+        return millis >= sinceMillis && (end == null || millis < end.atMillis());
+    }
+
     /** Clocks differ between nodes, but no term ends before it began. */
     public Term ended(long inView, long atMillis, Happening reason) {
         return new Term(

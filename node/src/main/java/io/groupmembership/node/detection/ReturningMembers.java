@@ -136,7 +136,7 @@ final class ReturningMembers {
 
     private void probe(Out next, long nowNanos) {
         long number = --lastNumber;
-        Member member = new Member(next.kept.spec(), number, 0, -1, 0, 0, null, null);
+        Member member = new Member(next.kept.spec(), number, 0, -1, 0, 0, null, null, List.of());
         MonitoredMember place = actions.read(
                 state -> new MonitoredMember(next.kept.group(), member, state.policy(next.kept.group()), 0));
         next.intervalNanos = place.intervalNanos();

@@ -87,7 +87,8 @@ final class Watching implements AutoCloseable {
             String group, long incarnation, HeartbeatMode mode, String address, Duration interval) {
         GroupPolicy policy = new GroupPolicy(interval.toMillis(), MISSES, Limits.DEFAULT_MAX_MEMBERS);
         MemberSpec spec = MemberSpec.of("m" + incarnation, "10.0.0.1:7000", mode, address, Optional.empty(), Map.of());
-        Member member = new Member(spec, incarnation, 1, 0, Math.toIntExact(policy.leaseMillis()), 0, null, null);
+        Member member =
+                new Member(spec, incarnation, 1, 0, Math.toIntExact(policy.leaseMillis()), 0, null, null, List.of());
         return new MonitoredMember(new GroupKey("default", group), member, policy, 7);
     }
 
@@ -105,7 +106,8 @@ final class Watching implements AutoCloseable {
                 old.longestLeaseMillis(),
                 old.unheardMoves(),
                 old.revocation(),
-                old.leading());
+                old.leading(),
+                List.of());
         return with(m, member, m.policy());
     }
 
@@ -124,7 +126,8 @@ final class Watching implements AutoCloseable {
                 old.longestLeaseMillis(),
                 old.unheardMoves(),
                 new Revocation(why, Optional.empty()),
-                old.leading());
+                old.leading(),
+                List.of());
         return with(m, member, m.policy());
     }
 

@@ -28,8 +28,9 @@ class EventEncoderTest {
                 .isEqualTo(
                         "event: view\nid: 4\ndata: {\"namespace\":\"default\",\"group\":\"g\",\"view\":4,\"leader\":\"a\","
                                 + "\"joined\":[{\"memberId\":\"a\",\"address\":\"h:1\",\"incarnation\":7,\"monitor\":\"\","
-                                + "\"fenced\":false,\"metadata\":{\"note\":\"line\\nbreak\"}}],"
-                                + "\"left\":[{\"memberId\":\"a\",\"incarnation\":7,\"reason\":\"crashed\"}]}\n\n");
+                                + "\"hasAgent\":false,\"fenced\":false,\"metadata\":{\"note\":\"line\\nbreak\"}}],"
+                                + "\"left\":[{\"memberId\":\"a\",\"incarnation\":7,\"reason\":\"crashed\"}],"
+                                + "\"summary\":\"a crashed; a joined; a leads\"}\n\n");
     }
 
     @Test
@@ -54,7 +55,8 @@ class EventEncoderTest {
                 0,
                 0,
                 null,
-                null);
+                null,
+                List.of());
         return new ViewChange(
                 logIndex,
                 new GroupKey("default", group),

@@ -78,7 +78,10 @@ public interface Probe {
     private static void command(String script, Map<String, String> environment, Duration limit)
             throws IOException, InterruptedException {
         Child shell = Child.start(
-                List.of("/bin/sh", "-c", "exec </dev/null >/dev/null 2>&1\n" + script), environment, Duration.ZERO);
+                List.of("/bin/sh", "-c", "exec </dev/null >/dev/null 2>&1\n" + script),
+                environment,
+                Duration.ZERO,
+                _ -> {});
         int exitCode;
         try {
             exitCode = shell.exit().get(limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** A command with all processes that it starts. It inherits the agent's input, output and error output. Thread-safe. */
 public interface Child {
@@ -27,10 +28,12 @@ public interface Child {
      *
      * @param environment variables in addition to those of the agent
      * @param grace between SIGTERM and SIGKILL if the agent is killed
+     * @param remarks gets what the user should know
      */
-    static Child start(List<String> command, Map<String, String> environment, Duration grace) throws IOException {
+    static Child start(List<String> command, Map<String, String> environment, Duration grace, Consumer<String> remarks)
+            throws IOException {
         return Launchers.areUsed()
-                ? Launched.withoutDeadline(command, environment, grace)
+                ? Launched.withoutDeadline(command, environment, grace, remarks)
                 : new PlainChild(command, environment, grace);
     }
 

@@ -70,22 +70,42 @@ final class Launched implements Child {
         this.environment = environment;
         this.remarks = remarks;
         this.changed = changed;
-        link = new LauncherLink(command, environment);
-        link.send("run " + method.signal().number() + (method.onlyFirst() ? " 1 " : " 0 ") + times.stopNanos() + " "
-                + times.terminateAtNanos() + " " + times.killAtNanos() + " "
-                + method.command().orElse(""));
-        Optional<String> answer = link.receive();
-        if (answer.filter(message -> message.startsWith("started ")).isEmpty()) {
-            throw notStarted(answer);
+        CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
+        startFollower(hasStarted);
+        try {
+            link = new LauncherLink(command, environment);
+            link.send("run " + method.signal().number() + (method.onlyFirst() ? " 1 " : " 0 ") + times.stopNanos() + " "
+                    + times.terminateAtNanos() + " " + times.killAtNanos() + " "
+                    + method.command().orElse(""));
+            Optional<String> answer = link.receive();
+            if (answer.filter(message -> message.startsWith("started ")).isEmpty()) {
+                throw notStarted(answer);
+            }
+            pid = Long.parseLong(rest(answer.get()));
+            hasStarted.complete(true);
+        } finally {
+            hasStarted.complete(false);
         }
-        pid = Long.parseLong(rest(answer.get()));
-        Thread.ofPlatform().name("command").daemon().stackSize(256 * 1024).start(this::follow);
     }
 
-    static Launched withoutDeadline(List<String> command, Map<String, String> environment, Duration grace)
+    /** Before the command: at a limit of processes, it must not run without a thread that follows it. */
+    private void startFollower(CompletableFuture<Boolean> hasStarted) throws IOException {
+        try {
+            Thread.ofPlatform().name("command").daemon().stackSize(256 * 1024).start(() -> {
+                if (hasStarted.join()) {
+                    follow();
+                }
+            });
+        } catch (OutOfMemoryError e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    static Launched withoutDeadline(
+            List<String> command, Map<String, String> environment, Duration grace, Consumer<String> remarks)
             throws IOException {
         return new Launched(
-                command, environment, StopMethod.USUAL, new Times(NEVER, NEVER, grace.toNanos()), _ -> {}, () -> {});
+                command, environment, StopMethod.USUAL, new Times(NEVER, NEVER, grace.toNanos()), remarks, () -> {});
     }
 
     private IOException notStarted(Optional<String> answer) {
@@ -140,10 +160,8 @@ final class Launched implements Child {
             Optional<String> failure = Optional.empty();
             if (method.command().isPresent()) {
                 Launched stop = withoutDeadline(
-                        List.of("/bin/sh", "-c", method.command().get()), environment, STOP_COMMAND_LIMIT);
-                int exitCode = stop.exit
-                        .completeOnTimeout(KILLED, STOP_COMMAND_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                        .join();
+                        List.of("/bin/sh", "-c", method.command().get()), environment, STOP_COMMAND_LIMIT, _ -> {});
+                int exitCode = await(stop.exit, STOP_COMMAND_LIMIT).orElse(KILLED);
                 stop.end(Duration.ZERO);
                 failure = ofStopCommand(exitCode);
             }
@@ -174,13 +192,12 @@ final class Launched implements Child {
     }
 
     /** @param killAtNanos its last deadline; a launcher that is silent for long after that counts as a failure */
-    Optional<End> endBy(long killAtNanos, long nowNanos) {
+    Optional<End> endBy(long killAtNanos, long nowNanos) throws InterruptedException {
         Duration limit = method.command().isPresent() ? KILL_LIMIT.plus(STOP_COMMAND_LIMIT) : KILL_LIMIT;
         if (nowNanos - killAtNanos > limit.toNanos() && !end.isDone()) {
             // after a pause of the agent, the launcher's last message may still be on its way
-            end.completeOnTimeout(
-                            new End(KILLED, Optional.of("the command's launcher does not answer")), 1, TimeUnit.SECONDS)
-                    .join();
+            end.complete(await(end, Duration.ofSeconds(1))
+                    .orElse(new End(KILLED, Optional.of("the command's launcher does not answer"))));
         }
         return Optional.ofNullable(end.getNow(null));
     }
@@ -208,10 +225,16 @@ final class Launched implements Child {
     @Override
     public void end(Duration grace) throws InterruptedException {
         setDeadlines(0, BootClock.system().nanos() + grace.toNanos());
+        // after that, the launcher goes on trying
+        Optional<End> _ = await(end, grace.plus(KILL_LIMIT));
+    }
+
+    /** Unlike completeOnTimeout, this needs no further thread. */
+    private static <T> Optional<T> await(CompletableFuture<T> result, Duration limit) throws InterruptedException {
         try {
-            end.get(grace.plus(KILL_LIMIT).toMillis(), TimeUnit.MILLISECONDS);
+            return Optional.of(result.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
-            // the launcher goes on trying
+            return Optional.empty();
         }
     }
 

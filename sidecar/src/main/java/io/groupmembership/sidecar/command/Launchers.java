@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.StringTokenizer;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The agent's children on Linux, which are all launchers. The agent is a subreaper, so the processes of a launcher that is
@@ -30,22 +31,13 @@ final class Launchers {
     private static final long KILL_LIMIT_NANOS = 2_000_000_000L;
     private static final long KILL_AGAIN_MILLIS = 2;
 
-    private static final File PROGRAM = find();
-
     /** The children that are no strays: the launchers, and those that the agent has inherited through exec. */
     private static final Set<Long> KNOWN = new HashSet<>();
 
-    private static boolean isPrepared;
+    /** Null until it is prepared. */
+    private static @Nullable File program;
 
     private Launchers() {}
-
-    /** Beside the agent's jar. */
-    private static File find() {
-        String first = System.getProperty("java.class.path").split(File.pathSeparator, 2)[0];
-        File beside = new File(new File(first).getAbsoluteFile().getParentFile(), "gm-launcher");
-        String named = System.getProperty("gm.launcher");
-        return named == null ? beside : new File(named);
-    }
 
     /** Whether this system has launchers. */
     static boolean areUsed() {
@@ -54,12 +46,12 @@ final class Launchers {
 
     /** Call this before the first start. Returns why no launcher can be started. */
     static synchronized Optional<String> prepare() {
-        if (!PROGRAM.canExecute()) {
-            return Optional.of("a command needs " + PROGRAM + ", which is missing or not executable: copy it with the"
-                    + " jar. In a checkout, sidecar/launcher/build FILE compiles it");
-        }
-        if (!isPrepared) {
-            isPrepared = true;
+        if (program == null) {
+            try {
+                program = LauncherFile.find();
+            } catch (IOException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
             Libc.call("prctl", PR_SET_CHILD_SUBREAPER, 1);
             KNOWN.addAll(children());
         }
@@ -75,17 +67,18 @@ final class Launchers {
                 .toList();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment pid = arena.allocate(JAVA_INT);
-            long program = Libc.string(arena, PROGRAM.getPath().getBytes(Environment.ENCODING));
+            long path =
+                    Libc.string(arena, Objects.requireNonNull(program).getPath().getBytes(Environment.ENCODING));
             int error = Libc.call(
                     "posix_spawn",
                     pid.address(),
-                    program,
+                    path,
                     0,
                     0,
                     Libc.strings(arena, arguments),
                     Libc.strings(arena, Environment.with(environment)));
             if (error != 0) {
-                throw new IOException(PROGRAM + " does not start, error number " + error);
+                throw new IOException("its launcher " + program + " does not start, error number " + error);
             }
             KNOWN.add((long) pid.get(JAVA_INT, 0));
             return pid.get(JAVA_INT, 0);

@@ -67,7 +67,7 @@ public final class PerShard implements Supervision {
                 }
                 board.awaitNews(version, Math.min(step(), runs.dueNanos()));
             }
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
             // the launchers end the commands when the agent exits
             launch.errors().say("the agent failed: " + e);
             return ExitCode.REFUSED;

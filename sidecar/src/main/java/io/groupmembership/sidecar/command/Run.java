@@ -130,7 +130,7 @@ final class Run {
     }
 
     /** Empty until a run that was stopped has ended. Says so then, so use each result. */
-    Optional<Launched.End> end() {
+    Optional<Launched.End> end() throws InterruptedException {
         Optional<Launched.End> end = stopped ? command.endBy(deadline.killAtNanos(), board.nanos()) : Optional.empty();
         end.ifPresent(over -> over.failure()
                 .ifPresentOrElse(

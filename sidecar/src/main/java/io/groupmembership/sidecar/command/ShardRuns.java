@@ -127,7 +127,7 @@ final class ShardRuns {
     }
 
     /** Forgets the runs that have ended. */
-    void collect() {
+    void collect() throws InterruptedException {
         for (Started started : List.copyOf(runs.values())) {
             started.run.end().ifPresent(end -> {
                 runs.remove(started.grant.shard());

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * POSIX signals, received and sent.
  *
  * <p>Java can only receive signals through {@code sun.misc.Signal} in the module jdk.unsupported. The compiler always
- * warns about it, so this class uses reflection.
+ * warns about it, so this class uses reflection. SIGUSR2 is missing, because Java suspends its own threads with it.
  */
 public enum Signals {
     HUP(1),
@@ -21,7 +21,6 @@ public enum Signals {
     TERM(15),
     /** The agent also sends this when the member is fenced. */
     USR1(onMac() ? 30 : 10),
-    USR2(onMac() ? 31 : 12),
     WINCH(28),
     /** The member is no longer fenced. Not SIGUSR2: it would end a command that does not handle it, just when all is well again. */
     CONT(onMac() ? 19 : 18);

@@ -45,6 +45,7 @@ public final class WhileLeader implements Supervision {
     private final Launch launch;
     private final Options options;
     private final StatusBoard board;
+    private final StopRequest stop;
     private final Thread thread;
     private final long begunNanos = System.nanoTime();
 
@@ -61,6 +62,7 @@ public final class WhileLeader implements Supervision {
         this.launch = launch;
         this.options = options;
         this.board = board;
+        this.stop = stop;
         stop.knowsApplication(() -> !processesLeft);
         thread = Thread.ofPlatform()
                 .name("supervisor")
@@ -78,7 +80,7 @@ public final class WhileLeader implements Supervision {
             return exitCode.getAsInt();
         } catch (IOException e) {
             return launch.failed(e);
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
             // the launcher ends the command when the agent exits
             launch.errors().say("the agent failed: " + e);
             return ExitCode.REFUSED;
@@ -133,15 +135,17 @@ public final class WhileLeader implements Supervision {
         long startedNanos = System.nanoTime();
         Readers.Reader reader = board.readers().open(READER, OptionalLong.empty());
         Self lead = reader.answer().orElseThrow().self();
-        Optional<Run> started = Optional.empty();
+        // after any other failure the command may run, so the promise stays
+        processesLeft = true;
+        Optional<Run> started;
         try {
             started = start(lead);
-        } finally {
-            if (started.isEmpty()) {
-                board.readers().close(READER);
-            }
+        } catch (IOException e) {
+            notStarted();
+            throw e;
         }
         if (started.isEmpty()) {
+            notStarted();
             return OptionalInt.empty();
         }
         Launched.End end = supervise(started.get(), reader, lead.token());
@@ -154,6 +158,11 @@ public final class WhileLeader implements Supervision {
         processesLeft = false;
         board.readers().applicationEnded(READER);
         return after(started.get(), end.exitCode(), startedNanos);
+    }
+
+    private void notStarted() {
+        processesLeft = false;
+        board.readers().close(READER);
     }
 
     /** @param lead the reader's answer, which is the run's first promise */
@@ -172,7 +181,6 @@ public final class WhileLeader implements Supervision {
         } catch (Launched.TooLate e) {
             return Optional.empty();
         }
-        processesLeft = true;
         return Optional.of(run);
     }
 
@@ -214,15 +222,17 @@ public final class WhileLeader implements Supervision {
     }
 
     private OptionalInt after(Run ended, int exitCode, long startedNanos) throws InterruptedException {
-        if (ended.hasExitedByItself() || endRequest().isPresent()) {
+        boolean isFinished = ended.hasExitedByItself() || endRequest().isPresent();
+        if (!isFinished && !options.orSkip()) {
+            return OptionalInt.empty();
+        }
+        stop.commandEnded(exitCode, startedNanos);
+        if (isFinished) {
             hold(startedNanos);
             return OptionalInt.of(exitCode);
         }
-        if (options.orSkip()) {
-            launch.errors().say("the command was stopped before it had finished");
-            return OptionalInt.of(ExitCode.TAKEN_AWAY);
-        }
-        return OptionalInt.empty();
+        launch.errors().say("the command was stopped before it had finished");
+        return OptionalInt.of(ExitCode.TAKEN_AWAY);
     }
 
     /** Stays the leader, so that a machine whose clock is late skips the job. */

@@ -58,13 +58,23 @@ public final class WhileMember implements Supervision {
         // on a terminal the command's output goes to the same place, so print earlier messages first
         launch.lines().awaitWritten(OutputLines.LIMIT);
         try {
+            long startedNanos = System.nanoTime();
             Child started = Child.start(
-                    launch.command(), launch.with(Map.of("GM_INCARNATION", Long.toString(incarnation))), GRACE);
+                    launch.command(),
+                    launch.with(Map.of("GM_INCARNATION", Long.toString(incarnation))),
+                    GRACE,
+                    launch.errors()::say);
             stop.knowsApplication(started::hasEnded);
             // not on this thread, which takes the event
-            var _ = started.exit()
-                    .thenAcceptAsync(
-                            ended::accept, task -> Thread.ofPlatform().daemon().start(task));
+            Thread.ofPlatform()
+                    .name("supervisor")
+                    .daemon()
+                    .stackSize(256 * 1024)
+                    .start(() -> {
+                        int exitCode = started.exit().join();
+                        stop.commandEnded(exitCode, startedNanos);
+                        ended.accept(exitCode);
+                    });
             command = started;
             return OptionalInt.empty();
         } catch (IOException e) {

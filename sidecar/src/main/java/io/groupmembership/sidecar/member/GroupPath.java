@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.protocol.api.CommandResult;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The paths of a node's API for one member. Its names are valid, so they need no escaping. */
@@ -23,6 +25,13 @@ public record GroupPath(String namespace, String group, String memberId) {
     /** The path to change or end one incarnation's membership. */
     public String membership(long incarnation) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
+    }
+
+    /** Older nodes ignore the result. */
+    String leave(long incarnation, Optional<CommandResult> command) {
+        return membership(incarnation)
+                + command.map(result -> "&exitCode=" + result.exitCode() + "&ranMillis=" + result.ranMillis())
+                        .orElse("");
     }
 
     String shards(long incarnation) {

@@ -49,7 +49,7 @@ final class Leaving {
         String failure = "could not leave, but the monitor will notice that the member is gone: ";
         Goodbye goodbye = awaitPromises(board);
         if (goodbye == Goodbye.LEAVE) {
-            tell(delete(path.membership(incarnation)), failure);
+            tell(delete(path.leave(incarnation, stop.commandResult())), failure);
         } else if (tell(delete(path.revoke(incarnation, goodbye == Goodbye.WAIT)), failure) == 202) {
             errors.say("the application may still believe that it leads or owns shards, so " + path.memberId()
                     + " stays in the view until its lease has expired");

@@ -1,7 +1,9 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -15,6 +17,7 @@ public final class StopRequest {
     private final CountDownLatch requested = new CountDownLatch(1);
     private volatile long deadlineNanos;
     private volatile BooleanSupplier applicationEnded = () -> false;
+    private volatile Optional<CommandResult> result = Optional.empty();
     private @Nullable HttpCall endless;
 
     /** Requests the end within a time limit. Only the first request counts. */
@@ -38,6 +41,16 @@ public final class StopRequest {
 
     boolean hasApplicationEnded() {
         return applicationEnded.getAsBoolean();
+    }
+
+    /** The member is about to leave, because its command has ended. */
+    public void commandEnded(int exitCode, long startedNanos) {
+        result = Optional.of(
+                new CommandResult(exitCode, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos)));
+    }
+
+    Optional<CommandResult> commandResult() {
+        return result;
     }
 
     public boolean isRequested() {

@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.api;
 
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +21,7 @@ public record Leaders(boolean recorded, List<Term> terms) {
             long token,
             @Nullable Long view,
             String since,
-            @Nullable TermEnd end) {
-        public boolean includes(Instant time) {
-            return !time.isBefore(Instant.parse(since)) && (end == null || time.isBefore(Instant.parse(end.at())));
-        }
-    }
+            @Nullable TermEnd end) {}
 
     /**
      * How a term ended.

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param probes the attempts to reach the member before the removal
  * @param monitorHealth the monitor's own condition
  * @param kept true if the member rejoins when it answers again
+ * @param command null unless the member left because its command had ended
  */
 public record Removal(
         String memberId,
@@ -28,7 +29,36 @@ public record Removal(
         @Nullable Long lastAckMillisAgo,
         List<Probe> probes,
         Map<String, Long> monitorHealth,
-        @Nullable Boolean kept) {
+        @Nullable Boolean kept,
+        @Nullable CommandResult command) {
+    /** The constructor of earlier releases. */
+    public Removal(
+            String memberId,
+            long incarnation,
+            long view,
+            String reason,
+            String monitor,
+            String committedBy,
+            String removedAt,
+            @Nullable Long lastAckMillisAgo,
+            List<Probe> probes,
+            Map<String, Long> monitorHealth,
+            @Nullable Boolean kept) {
+        this(
+                memberId,
+                incarnation,
+                view,
+                reason,
+                monitor,
+                committedBy,
+                removedAt,
+                lastAckMillisAgo,
+                probes,
+                monitorHealth,
+                kept,
+                null);
+    }
+
     /** One attempt to reach the member: the node, the path, and the result. */
     public record Probe(String by, String path, String result) {}
 }

@@ -13,7 +13,10 @@ public final class RemovalReason {
     /** The reason itself, if this version has no words for it. */
     public static String of(Removal removal) {
         return switch (removal.reason()) {
-            case "left" -> "it left";
+            case "left" ->
+                removal.command() == null
+                        ? "it left"
+                        : "its command " + removal.command().words();
             case "evicted" -> evicted(removal);
             case "replaced" -> "another instance took its place";
             case "crashed" -> crashed(removal);

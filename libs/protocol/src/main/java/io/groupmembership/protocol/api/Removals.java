@@ -1,6 +1,7 @@
 package io.groupmembership.protocol.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Ended memberships, the newest first. */
 public record Removals(List<Removed> removals) {
@@ -11,6 +12,7 @@ public record Removals(List<Removed> removals) {
      * @param reason left, crashed, evicted or replaced
      * @param removedAt when, by the clock of the node that led then (RFC 3339, UTC)
      * @param why the reason in words
+     * @param command null unless the member left because its command had ended
      */
     public record Removed(
             String namespace,
@@ -20,5 +22,19 @@ public record Removals(List<Removed> removals) {
             long view,
             String reason,
             String removedAt,
-            String why) {}
+            String why,
+            @Nullable CommandResult command) {
+        /** The constructor of earlier releases. */
+        public Removed(
+                String namespace,
+                String group,
+                String memberId,
+                long incarnation,
+                long view,
+                String reason,
+                String removedAt,
+                String why) {
+            this(namespace, group, memberId, incarnation, view, reason, removedAt, why, null);
+        }
+    }
 }

@@ -129,10 +129,14 @@ public final class EntryCodec {
                 out.putBytes(probed.packed());
             }
             case Command.DeleteGroup(GroupKey group) -> write(out.putByte(18), group);
-            case Command.Leave(GroupKey group, String memberId, OptionalLong incarnation) -> {
-                write(out.putByte(2), group);
+            case Command.Leave(GroupKey group, String memberId, OptionalLong incarnation, Evidence evidence) -> {
+                boolean hasEvidence = !evidence.equals(Evidence.NONE);
+                write(out.putByte(hasEvidence ? 29 : 2), group);
                 out.putString(memberId, TEXT_BYTES);
                 write(out, incarnation);
+                if (hasEvidence) {
+                    write(out, evidence);
+                }
             }
             case Command.Remove(List<Command.Target> targets) -> {
                 out.putByte(3).putSize(targets.size());
@@ -296,7 +300,12 @@ public final class EntryCodec {
                 }
                 yield new Command.Join(group, joiners);
             }
-            case 2 -> new Command.Leave(readGroup(in), in.getString(TEXT_BYTES), readOptionalLong(in));
+            case 2, 29 ->
+                new Command.Leave(
+                        readGroup(in),
+                        in.getString(TEXT_BYTES),
+                        readOptionalLong(in),
+                        tag == 2 ? Evidence.NONE : readEvidence(in));
             case 3 -> {
                 int count = in.getSize(Integer.MAX_VALUE);
                 List<Command.Target> targets = new ArrayList<>();

@@ -83,7 +83,7 @@ final class DryRun extends MemberRules {
         }
         return amended(member, amend.amendments(), new NextView(tables, group, NO_ENTRY))
                         .equals(member)
-                ? Optional.of(new Result.Amended(member.incarnation(), group.view(), member.orUsual()))
+                ? Optional.of(new Result.Amended(member.incarnation(), group.view(), member.eligibility()))
                 : Optional.empty();
     }
 

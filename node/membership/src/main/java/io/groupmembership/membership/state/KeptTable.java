@@ -131,7 +131,7 @@ final class KeptTable {
         }
         byte[] value = member.spec().packed();
         if (following && member.isHeldBack()) {
-            LeadEligibility leading = member.orUsual();
+            LeadEligibility leading = member.eligibility();
             byte[] spec = value;
             value = new byte[2 + spec.length];
             value[0] = HELD_BACK;

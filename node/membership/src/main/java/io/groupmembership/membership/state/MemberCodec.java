@@ -134,7 +134,8 @@ public final class MemberCodec {
                 longestLeaseMillis,
                 unheardMoves,
                 revocation,
-                member.leading());
+                member.leading(),
+                List.of());
     }
 
     /** The slot is written plus one, so that 0 stands for no node. */

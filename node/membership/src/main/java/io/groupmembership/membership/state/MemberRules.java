@@ -289,7 +289,7 @@ class MemberRules {
             if (leave.incarnation().isEmpty() && member.hasLease()) {
                 return evict(member, next);
             }
-            end(member, LeaveReason.LEFT, Evidence.NONE, next);
+            end(member, LeaveReason.LEFT, leave.evidence(), next);
             return new Result.Left(member.incarnation(), next.number());
         });
     }
@@ -333,7 +333,7 @@ class MemberRules {
             return new Result.Amended(
                     member.incarnation(),
                     amended.equals(member) ? next.group().view() : next.number(),
-                    amended.orUsual());
+                    amended.eligibility());
         });
     }
 
@@ -346,7 +346,7 @@ class MemberRules {
     }
 
     private Member amend(Member member, Command.Amendment amendment, NextView next) {
-        LeadEligibility leading = member.orUsual();
+        LeadEligibility leading = member.eligibility();
         return switch (amendment) {
             case Command.Amendment.Drained(boolean drained) ->
                 holdBack(member, new LeadEligibility(drained, leading.unready(), leading.order()), next);

@@ -84,7 +84,8 @@ final class NextView {
                 Math.toIntExact(policy.forMember(spec).leaseMillis()),
                 0,
                 null,
-                spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading);
+                spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading,
+                List.of());
         if (policy.wantsSeatsFor(spec)
                 && tables.groups().seatLoad().hasRoomForMember(policy)
                 && (policy.seats() == GroupPolicy.Seats.THREE

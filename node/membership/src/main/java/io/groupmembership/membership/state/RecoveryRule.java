@@ -76,8 +76,8 @@ final class RecoveryRule {
             }
             renewed.sort(Comparator.comparingLong(Member::leadOrder));
             for (Member member : renewed) {
-                next.amend(
-                        member.leading(member.orUsual().inOrder(tables.numbers().nextIncarnation())));
+                next.amend(member.leading(
+                        member.eligibility().inOrder(tables.numbers().nextIncarnation())));
             }
             next.install();
         }

@@ -98,7 +98,7 @@ final class TermTable {
                     .orElse(Happening.LEFT);
         }
         if (member.isHeldBack()) {
-            return member.orUsual().drained() ? Happening.DRAINED : Happening.NOT_READY;
+            return member.eligibility().drained() ? Happening.DRAINED : Happening.NOT_READY;
         }
         return member.leadOrder() >> Limits.EPOCH_SHIFT > term.token() >> Limits.EPOCH_SHIFT
                 ? Happening.RECOVERED

@@ -25,7 +25,7 @@ class MemberMonitorTest {
 
     private static MemberMonitor watch(HeartbeatMode mode, Optional<UUID> instance) {
         MemberSpec spec = MemberSpec.of("a", "h:1", mode, "h:1", instance, Map.of());
-        Member member = new Member(spec, 17, 1, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null);
+        Member member = new Member(spec, 17, 1, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null, List.of());
         MonitoredMember monitored = new MonitoredMember(new GroupKey("default", "payments"), member, POLICY, 0);
         return new MemberMonitor(monitored, new GrantedLease(), 0, 2 * SECOND);
     }

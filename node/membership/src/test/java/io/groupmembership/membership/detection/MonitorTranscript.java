@@ -66,7 +66,8 @@ final class MonitorTranscript implements MonitorActions {
         Revocation revocation = revokedFor
                 .map(reason -> new Revocation(reason, Optional.empty()))
                 .orElse(null);
-        Member member = new Member(spec, number, epoch, 0, longestLeaseMillis, unheardMoves, revocation, null);
+        Member member =
+                new Member(spec, number, epoch, 0, longestLeaseMillis, unheardMoves, revocation, null, List.of());
         return new MonitoredMember(TestCluster.PAYMENTS, member, policy, 0);
     }
 
@@ -76,7 +77,7 @@ final class MonitorTranscript implements MonitorActions {
 
     static MonitoredMember withoutAgent(int number) {
         MemberSpec spec = MemberSpec.of("m-" + number, "h:1", HeartbeatMode.TCP, "h:1", Optional.empty(), Map.of());
-        Member member = new Member(spec, number, 1, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null);
+        Member member = new Member(spec, number, 1, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null, List.of());
         return new MonitoredMember(TestCluster.PAYMENTS, member, POLICY, 0);
     }
 

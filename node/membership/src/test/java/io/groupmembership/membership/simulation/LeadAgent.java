@@ -288,7 +288,7 @@ final class LeadAgent extends Client {
             fullViewNeeded = false;
             event.own()
                     .ifPresent(own -> candidacy.listed(
-                            own.orUsual().drained(), !own.orUsual().unready(), own.leadOrder()));
+                            own.eligibility().drained(), !own.eligibility().unready(), own.leadOrder()));
             candidacy.saw(event.view(), event.leads());
             lag.reached(event.view());
         }

@@ -80,11 +80,11 @@ final class LeadChecks {
             if (!agent.alive || !agent.wants || member.isEmpty()) {
                 continue;
             }
-            boolean unready = member.get().orUsual().unready();
+            boolean unready = member.get().eligibility().unready();
             if (agent.isChecked() && unready == agent.passes()) {
                 throw new Violation("readiness: the view of " + agent.name() + " contradicts its check");
             }
-            if (member.get().orUsual().drained() || (unready && !agent.standsBy())) {
+            if (member.get().eligibility().drained() || (unready && !agent.standsBy())) {
                 continue;
             }
             Optional<Member> leader = state.leader(agent.group);

@@ -93,7 +93,8 @@ final class LossyMember implements MonitorActions {
                 "m" + incarnation, "h:1", HeartbeatMode.UDP, "h:1", Optional.of(new UUID(0, incarnation)), Map.of());
         return new MonitoredMember(
                 GROUP,
-                new Member(spec, incarnation, epoch, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null),
+                new Member(
+                        spec, incarnation, epoch, 0, Math.toIntExact(POLICY.leaseMillis()), 0, null, null, List.of()),
                 POLICY,
                 0);
     }

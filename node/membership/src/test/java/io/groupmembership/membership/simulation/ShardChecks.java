@@ -55,7 +55,7 @@ final class ShardChecks {
     }
 
     private void listed(Member member, ShardList list) {
-        LeadEligibility own = member.orUsual();
+        LeadEligibility own = member.eligibility();
         boolean takes = list.capacity() > 0 && !own.drained() && !own.unready() && member.revocation() == null;
         for (Grant grant : list.kept()) {
             if (granted.add(grant) && !takes) {
@@ -141,7 +141,7 @@ final class ShardChecks {
                 && shards.workers.stream().anyMatch(worker -> worker.alive)
                 && shards.agent
                         .memberIn(state)
-                        .map(Member::orUsual)
+                        .map(Member::eligibility)
                         .filter(own -> !own.drained() && !own.unready())
                         .isPresent();
     }

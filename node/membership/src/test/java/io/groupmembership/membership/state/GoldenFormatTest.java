@@ -6,6 +6,7 @@ import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
@@ -17,12 +18,14 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.protocol.NamespaceLimit;
+import io.groupmembership.protocol.api.CommandResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -195,6 +198,20 @@ class GoldenFormatTest {
                 .endsWith("1a" + "01" + "016e" + "0167" + "0161" + "0000000000000005" + "02" + "03" + "0178");
         assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
         assertThat(FormatLevel.of(move).snapshotVersion()).isEqualTo(9);
+    }
+
+    @Test
+    void onlyALeaveWithEvidenceNeedsLevel8() {
+        GroupKey group = new GroupKey("n", "g");
+        Command leave = new Command.Leave(group, "a", OptionalLong.of(5), Evidence.of(new CommandResult(7, 32)));
+        Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), leave))));
+
+        assertThat(hex(TestCluster.bytes(entry))).matches(".*1d016e01670161.*" + "0000000000000007.*0000000000000020");
+        assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
+        assertThat(FormatLevel.of(leave).number()).isEqualTo(8);
+        assertThat(FormatLevel.of(new Command.Leave(group, "a", OptionalLong.of(5)))
+                        .number())
+                .isEqualTo(1);
     }
 
     @Test

@@ -164,7 +164,7 @@ class KeptMembersTest {
 
     private static void assertChanged(Member member) {
         assertThat(member.spec().metadata()).isEqualTo(CHANGED);
-        assertThat(member.orUsual()).isEqualTo(new LeadEligibility(true, false, LeadEligibility.NEVER));
+        assertThat(member.eligibility()).isEqualTo(new LeadEligibility(true, false, LeadEligibility.NEVER));
     }
 
     private TestCluster restored() {

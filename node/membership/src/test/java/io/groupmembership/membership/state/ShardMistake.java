@@ -20,8 +20,8 @@ public enum ShardMistake {
     A_REVOKED_MEMBER_TAKES;
 
     private boolean letsTake(Member member) {
-        return (this == A_DRAINED_MEMBER_TAKES && member.orUsual().drained())
-                || (this == AN_UNREADY_MEMBER_TAKES && member.orUsual().unready())
+        return (this == A_DRAINED_MEMBER_TAKES && member.eligibility().drained())
+                || (this == AN_UNREADY_MEMBER_TAKES && member.eligibility().unready())
                 || (this == A_REVOKED_MEMBER_TAKES && member.revocation() != null);
     }
 

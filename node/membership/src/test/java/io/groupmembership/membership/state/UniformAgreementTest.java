@@ -134,7 +134,7 @@ class UniformAgreementTest {
                 for (Member amended : change.amended()) {
                     heard.computeIfPresent(
                             amended.incarnation(),
-                            (incarnation, member) -> member.as(amended.spec()).leading(amended.orUsual()));
+                            (incarnation, member) -> member.as(amended.spec()).leading(amended.eligibility()));
                 }
             }
 

@@ -11,6 +11,7 @@ import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.Removals;
@@ -29,6 +30,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -198,6 +200,7 @@ public class GroupResource {
 
     static Removal removal(RemovalRecord record, boolean kept) {
         long silentMillis = record.evidence().lastAckMillisAgo();
+        Optional<CommandResult> command = record.evidence().command();
         return new Removal(
                 record.memberId(),
                 record.incarnation(),
@@ -210,8 +213,9 @@ public class GroupResource {
                 record.evidence().probes().stream()
                         .map(probe -> new Removal.Probe(probe.by(), probe.path(), probe.result()))
                         .toList(),
-                record.evidence().monitorHealth(),
-                kept ? true : null);
+                command.isPresent() ? Map.of() : record.evidence().monitorHealth(),
+                kept ? true : null,
+                command.orElse(null));
     }
 
     @GET

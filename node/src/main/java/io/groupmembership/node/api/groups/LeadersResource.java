@@ -72,7 +72,7 @@ public class LeadersResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        Optional<Instant> at = RemovalsResource.millis(http, "at").map(Instant::ofEpochMilli);
+        Optional<Long> at = RemovalsResource.millis(http, "at");
         return LargeAnswers.of(
                 http, reads.read(http, state -> leaders(state, group, at)).thenCompose(found -> {
                     Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
@@ -83,7 +83,7 @@ public class LeadersResource {
                 }));
     }
 
-    private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Instant> at) {
+    private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Long> at) {
         if (state.changedAtMillis(group).isEmpty()) {
             return Optional.empty();
         }
@@ -91,8 +91,8 @@ public class LeadersResource {
         state.removals(Optional.of(group), Long.MIN_VALUE)
                 .forEach(removal -> removals.put(removal.incarnation(), removal));
         List<Leaders.Term> terms = state.terms(group).reversed().stream()
-                .map(term -> term(term, Optional.ofNullable(removals.get(term.incarnation()))))
                 .filter(term -> at.map(term::includes).orElse(true))
+                .map(term -> term(term, Optional.ofNullable(removals.get(term.incarnation()))))
                 .toList();
         return Optional.of(new Leaders(state.level().includes(FormatLevel.SEAT_MOVES), terms));
     }
@@ -115,7 +115,10 @@ public class LeadersResource {
 
     /** Empty if the reason says it all, or the removal is no longer on record. */
     private static String evidence(Optional<RemovalRecord> record, Happening reason) {
-        return record.filter(_ -> reason == Happening.CRASHED || reason == Happening.EVICTED)
+        return record.filter(removal -> reason == Happening.CRASHED
+                        || reason == Happening.EVICTED
+                        || (reason == Happening.LEFT
+                                && removal.evidence().command().isPresent()))
                 .map(removal -> ": " + RemovalReason.of(GroupResource.removal(removal, false)))
                 .orElse("");
     }

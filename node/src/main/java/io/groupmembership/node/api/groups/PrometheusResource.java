@@ -107,7 +107,7 @@ public class PrometheusResource {
     /** A pod that is only not ready stays a target, as in Prometheus's own discovery of pods. */
     private static boolean failsItsCheck(Member member) {
         MemberSpec spec = member.spec();
-        return member.orUsual().unready()
+        return member.eligibility().unready()
                 && (spec.standsBy()
                         || (spec.leadsWhenReady()
                                 && PodRun.ofMember(spec.metadata()).isEmpty()));

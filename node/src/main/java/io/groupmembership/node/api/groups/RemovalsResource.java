@@ -107,6 +107,7 @@ public class RemovalsResource {
                 removal.view(),
                 removal.reason(),
                 removal.removedAt(),
-                RemovalReason.of(removal));
+                RemovalReason.of(removal),
+                removal.command());
     }
 }

@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.pod.PodGoodbye;
@@ -50,8 +51,9 @@ class Goodbyes {
      * The command for an agent that speaks for its application, unless its pod shows otherwise. Fails with a problem if
      * the agent has to ask again.
      */
-    CompletableFuture<Command> leaving(RoutingContext http, GroupKey group, String memberId, long incarnation) {
-        Command leave = new Command.Leave(group, memberId, OptionalLong.of(incarnation));
+    CompletableFuture<Command> leaving(
+            RoutingContext http, GroupKey group, String memberId, long incarnation, Evidence evidence) {
+        Command leave = new Command.Leave(group, memberId, OptionalLong.of(incarnation), evidence);
         return find(http, group, memberId, incarnation).thenApply(finding -> switch (finding) {
             case Finding.Unchecked _ -> leave;
             case Finding.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);

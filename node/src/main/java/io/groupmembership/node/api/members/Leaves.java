@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
@@ -13,6 +14,7 @@ import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.LeaveResponse;
 import io.groupmembership.protocol.api.PendingResponse;
 import io.vertx.ext.web.RoutingContext;
@@ -28,6 +30,9 @@ import java.util.function.Function;
 /** Carries out requests to end a membership. */
 @ApplicationScoped
 class Leaves {
+    /** A hundred years. */
+    private static final long MAX_RAN_MILLIS = 3_155_760_000_000L;
+
     private final Writes writes;
     private final Goodbyes goodbyes;
     private final Replica replica;
@@ -49,6 +54,7 @@ class Leaves {
         if (revoke.isPresent() && (incarnation.isPresent() || instance.isPresent())) {
             throw Problems.invalidParameter("revoke", "can't be combined with incarnation or instance");
         }
+        Evidence evidence = evidence(http, incarnation);
         Function<Command, CompletableFuture<Result>> propose = command -> writes.propose(
                 http,
                 List.of(group.namespace(), group.name(), "members", memberId),
@@ -60,10 +66,10 @@ class Leaves {
                 command);
         CompletableFuture<Result> result;
         if (incarnation.isPresent()) {
-            result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong())
+            result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong(), evidence)
                     .thenCompose(propose);
         } else if (revoke.isPresent()) {
-            result = isRunning(http)
+            result = QueryParameters.isTrue(http, "running")
                     ? propose.apply(new Command.Revoke(group, memberId, revoke))
                     : goodbyes.revoking(http, group, memberId, revoke.getAsLong())
                             .thenCompose(propose);
@@ -75,13 +81,26 @@ class Leaves {
         return result.thenApply(done -> response(group, memberId, done));
     }
 
-    /** Whether the agent knows that its application still runs, whatever its pod may suggest. */
-    private static boolean isRunning(RoutingContext http) {
-        String running = QueryParameters.single(http, "running").orElse("false");
-        if (!running.equals("true") && !running.equals("false")) {
-            throw Problems.invalidParameter("running", "must be true or false");
+    /** How the member's command ended. That is only for people, so it never raises the format level. */
+    private Evidence evidence(RoutingContext http, OptionalLong incarnation) {
+        if (!QueryParameters.has(http, "exitCode") && !QueryParameters.has(http, "ranMillis")) {
+            return Evidence.NONE;
         }
-        return running.equals("true");
+        CommandResult command = new CommandResult(
+                (int) number(http, "exitCode", Integer.MIN_VALUE, Integer.MAX_VALUE),
+                number(http, "ranMillis", 0, MAX_RAN_MILLIS));
+        if (incarnation.isEmpty()) {
+            throw Problems.invalidParameter("incarnation", "is required with exitCode");
+        }
+        return writes.level().includes(FormatLevel.SEAT_MOVES) ? Evidence.of(command) : Evidence.NONE;
+    }
+
+    private static long number(RoutingContext http, String name, long least, long most) {
+        return QueryParameters.single(http, name)
+                .filter(text -> text.matches("-?[0-9]{1,18}"))
+                .map(Long::parseLong)
+                .filter(number -> number >= least && number <= most)
+                .orElseThrow(() -> Problems.invalidParameter(name, "must be an integer from " + least + " to " + most));
     }
 
     private static Response response(GroupKey group, String memberId, Result result) {

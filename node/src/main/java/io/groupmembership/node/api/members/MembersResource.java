@@ -212,6 +212,17 @@ public class MembersResource {
                             + " that has the memberId now.",
             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
     @Parameter(
+            name = "exitCode",
+            in = ParameterIn.QUERY,
+            description = "With `incarnation` and `ranMillis`: how the member's command ended. It is recorded with the"
+                    + " removal from format level 8 on",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int32"))
+    @Parameter(
+            name = "ranMillis",
+            in = ParameterIn.QUERY,
+            description = "With `exitCode`: how long the command ran",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "0"))
+    @Parameter(
             name = "revoke",
             in = ParameterIn.QUERY,
             description = "Instead of `incarnation`: the incarnation whose agent exits while its application may still"

@@ -131,13 +131,20 @@ final class FieldDescriptions {
             Map.entry(
                     "Removal",
                     Map.of(
-                            "view", "the first view without the member",
-                            "reason", "left, crashed, evicted or replaced",
-                            "committedBy", "the node that led when the removal was committed",
-                            "removedAt", "by the clock of that node, RFC 3339 in UTC",
+                            "view",
+                            "the first view without the member",
+                            "reason",
+                            "left, crashed, evicted or replaced",
+                            "committedBy",
+                            "the node that led when the removal was committed",
+                            "removedAt",
+                            "by the clock of that node, RFC 3339 in UTC",
                             "lastAckMillisAgo",
-                                    "how long the member had been silent; absent if silence was not the reason",
-                            "kept", "true if it rejoins when it answers again")),
+                            "how long the member had been silent; absent if silence was not the reason",
+                            "kept",
+                            "true if it rejoins when it answers again",
+                            "command",
+                            "how its command ended, if it left for that reason")),
             Map.entry(
                     "Node",
                     Map.of(

@@ -26,7 +26,8 @@ final class CommandSize {
                                 .mapToInt(one -> 12 + 3 * one.shards().size())
                                 .sum();
             case Command.ReportShards report -> 416 + 12 * report.released().size();
-            case Command.Leave leave -> 64 + leave.memberId().length();
+            case Command.Leave leave ->
+                64 + leave.memberId().length() + 24 * leave.evidence().items();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
             case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _, Command.DeleteNamespace _ -> 128;
             case Command.PutLimits put -> 64 + 80 * put.settings().size();

@@ -60,6 +60,19 @@ class CronIT {
         }
     }
 
+    /** What the group's history says, the newest first. No job has run for as long as its hold. */
+    private static List<String> results(String group) throws Exception {
+        return cluster.apis()
+                .getFirst()
+                .get("/v1/namespaces/default/groups/" + group + "/removals")
+                .json()
+                .path("removals")
+                .valueStream()
+                .map(removal -> removal.path("memberId").asText()
+                        + removal.path("why").asText().replaceAll("^its command| after [0-3]\\.\\d s$", ""))
+                .toList();
+    }
+
     @Test
     void aShortJobRunsOnceAlthoughFourMachinesStartItTogetherAndOneIsLate() throws Exception {
         Job job = new Job("short", "true", "--hold", "10m");
@@ -91,6 +104,30 @@ class CronIT {
         assertThat(Duration.between(ran, Instant.now())).isGreaterThan(Duration.ofSeconds(2));
         assertThat(job.startOn("m2").exitStatus()).isEqualTo(7);
         assertThat(job.runs()).containsExactly("m1", "m2");
+        assertThat(results("held")).containsExactly("m2 exited with 7", "m1 exited with 7");
+    }
+
+    @Test
+    void theAgentsJarsAloneCanRunAJob(@TempDir Path copy) throws Exception {
+        Path jar = copy.resolve("sidecar/target").resolve(Home.agentJar().getFileName());
+        Files.createDirectories(jar.getParent());
+        Files.copy(Home.agentJar(), jar);
+        Files.createSymbolicLink(jar.resolveSibling("lib"), Home.agentJar().resolveSibling("lib"));
+
+        AgentProcess agent = AgentProcess.ofBuild(
+                copy,
+                directory,
+                cluster.urls(),
+                "copied",
+                "m1",
+                "--while-leader",
+                "--or-skip",
+                "--",
+                "sh",
+                "-c",
+                "exit 7");
+
+        assertThat(agent.exitStatus()).isEqualTo(7);
     }
 
     @Test
@@ -116,6 +153,7 @@ class CronIT {
         cluster.apis().getFirst().post(new Group(cluster, "drained").member("m1"), Map.of("drained", true));
 
         assertThat(agent.exitStatus()).isEqualTo(STOPPED);
+        assertThat(results("drained")).containsExactly("m1 exited with 143");
         assertThat(job.runs()).containsExactly("m1");
     }
 }
