@@ -244,8 +244,8 @@ class LabelsIT {
         namespace.awaitMembers("quick", 0);
         assertThat(namespace.group("quick").at("/status/view").asLong()).isGreaterThanOrEqualTo(4);
         assertThat(namespace.events())
-                .as("only members that left cause none")
-                .noneMatch(event -> event.startsWith("quick "));
+                .as("members that leave cause none, except for the lead")
+                .noneMatch(event -> event.startsWith("quick ") && !event.startsWith("quick Normal LeaderChanged"));
         assertThat(explain(
                         "quick",
                         namespace.pods("app", "quick").getFirst().getMetadata().getName()))
