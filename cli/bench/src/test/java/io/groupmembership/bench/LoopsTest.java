@@ -25,8 +25,10 @@ final class LoopsTest {
     @Test
     void aClosedLoopCountsEachAcknowledgedJoinOnceAndSendsRefusedOnesAgain() throws Exception {
         AtomicLong requests = new AtomicLong();
-        try (CannedServer server = new CannedServer(exchange -> CannedServer.send(
-                exchange, requests.incrementAndGet() == 3 ? 503 : 201, "application/json", joined(requests.get())))) {
+        try (CannedServer server = new CannedServer(exchange -> {
+            long number = requests.incrementAndGet();
+            CannedServer.send(exchange, number == 3 ? 503 : 201, "application/json", joined(number));
+        })) {
             MemberKeys keys = new MemberKeys();
             Joins joins = Joins.once(GROUP, keys, 20);
             BenchResult result = new ClosedLoop(target(server), 2)

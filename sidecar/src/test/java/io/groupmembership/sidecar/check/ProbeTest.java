@@ -15,6 +15,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
+import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,11 @@ class ProbeTest {
     private Path directory = Path.of("");
 
     private final List<HttpServer> servers = new ArrayList<>();
+
+    @BeforeAll
+    static void findTheLauncher() {
+        assertThat(Child.prepare()).isEmpty();
+    }
 
     @AfterEach
     void stop() {

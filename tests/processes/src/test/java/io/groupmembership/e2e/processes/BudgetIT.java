@@ -52,7 +52,8 @@ class BudgetIT {
             // when
             aged.rewrite();
             cluster.killAll();
-            cluster.startAll();
+            // full nodes take more than a minute if another class shares two cores with them
+            cluster.startAll(ProcessCluster.LIMIT.multipliedBy(3));
 
             // then
             assertThat(aged.refused()).as("rewritten values that found no room").isZero();

@@ -13,6 +13,7 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -96,8 +97,12 @@ final class ProcessCluster implements Nodes, Started.Part {
     }
 
     ProcessCluster startAll() throws IOException, InterruptedException {
+        return startAll(LIMIT);
+    }
+
+    ProcessCluster startAll(Duration limit) throws IOException, InterruptedException {
         local.startAll();
-        local.awaitReady(LIMIT);
+        local.awaitReady(limit);
         return this;
     }
 

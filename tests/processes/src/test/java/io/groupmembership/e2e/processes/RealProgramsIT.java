@@ -184,9 +184,12 @@ class RealProgramsIT {
 
         private void makeBusy() throws IOException {
             if (program == RealProgram.NGINX) {
-                String download =
-                        "until curl -sfI --unix-socket socket http://a/file; do sleep 0.1; done; echo working >>work;"
-                                + " curl -sf --unix-socket socket http://a/file && echo done >>work";
+                // the download counts as work only once its first byte has arrived
+                String download = """
+                        until curl -sfI --unix-socket socket http://a/file; do sleep 0.1; done
+                        { curl -sfN --unix-socket socket http://a/file && echo done >>work; } |
+                          { head -c 1; echo working >>work; cat; }
+                        """;
                 Process client = new ProcessBuilder("timeout", "60", "sh", "-c", download)
                         .directory(home.toFile())
                         .redirectOutput(new File("/dev/null"))
