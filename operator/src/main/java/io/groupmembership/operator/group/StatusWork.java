@@ -109,13 +109,16 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 .toList();
         Optional<GroupObject> own = object.filter(named -> named.cluster().equals(Optional.of(cluster.key())));
         // in one reading, so that the figures agree with the list
-        Seen seen = follower.read(groups -> new Seen(
-                groups.isComplete()
-                        ? Optional.of(
-                                groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE))
-                        : Optional.empty(),
-                groups.leader(key).map(MirroredMember::leadOrder),
-                own.map(named -> roster(named, groups, pods)).orElse(Roster.EMPTY)));
+        Seen seen = follower.read(groups -> {
+            GroupSummary summary =
+                    groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE);
+            Optional<MirroredMember> leader = groups.leader(key);
+            return new Seen(
+                    groups.isComplete() ? Optional.of(summary) : Optional.empty(),
+                    leader.map(MirroredMember::leadOrder),
+                    own.map(named -> roster(named, groups, pods, leader, summary.members()))
+                            .orElse(Roster.EMPTY));
+        });
         return new GroupFacts(
                 cluster.key(),
                 key,
@@ -139,13 +142,17 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
 
     private record Seen(Optional<GroupSummary> group, Optional<Long> token, Roster roster) {}
 
-    private Roster roster(GroupObject object, MirroredGroups groups, List<PodInfo> pods) {
+    private Roster roster(
+            GroupObject object,
+            MirroredGroups groups,
+            List<PodInfo> pods,
+            Optional<MirroredMember> leader,
+            int members) {
         GroupKey key = object.key();
         Roster.Builder roster = new Roster.Builder(
-                pods, groups.leader(key), silences.of(key), shards.seen(object).flatMap(ShardsSeen::owned));
+                pods, leader, silences.of(key), shards.seen(object).flatMap(ShardsSeen::owned));
         groups.forEachMember(key, roster::add);
-        Optional<PodAbsence> refusal = cluster.refusalOfMembers(
-                object, groups.summary(key, 0).orElse(GroupSummary.NONE).members());
+        Optional<PodAbsence> refusal = cluster.refusalOfMembers(object, members);
         return roster.build(pod -> PodAbsence.of(pod, cluster.key(), silences.wasRemoved(pod), refusal));
     }
 

@@ -128,8 +128,7 @@ record MemberOptions(
     }
 
     /** These values must be exact, without spaces, because nodes and the operator read them unchanged. */
-    private static void checkWord(Map<String, String> annotations, String key, List<String> words)
-            throws RefusedException {
+    static void checkWord(Map<String, String> annotations, String key, List<String> words) throws RefusedException {
         String text = annotations.get(key);
         if (text != null && !words.contains(text)) {
             throw new RefusedException(

@@ -37,13 +37,8 @@ final class StopAnnotations {
                             .orElseThrow(() -> invalid(SIGNAL, StopSignal.NAMES, signal))
                             .name());
         }
-        String target = annotations.get(TARGET);
-        if (target != null) {
-            if (!target.equals("all") && !target.equals("first")) {
-                throw invalid(TARGET, "all or first", target);
-            }
-            settings.put("GM_STOP_TARGET", target);
-        }
+        MemberOptions.checkWord(annotations, TARGET, List.of("all", "first"));
+        Optional.ofNullable(annotations.get(TARGET)).ifPresent(target -> settings.put("GM_STOP_TARGET", target));
         DurationAnnotation.read(annotations, GRACE)
                 .ifPresent(time -> settings.put("GM_STOP_GRACE", DurationAnnotation.text(time)));
         if (Stream.concat(

@@ -2,12 +2,14 @@ package io.groupmembership.operator.kubernetes;
 
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.protocol.Names;
+import io.groupmembership.protocol.cluster.NodePorts;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** The namespace and name of a GroupMembershipCluster, written {@code NAMESPACE/NAME}. */
 public record ClusterKey(String namespace, String name) implements Comparable<ClusterKey> {
-    public static final int CLIENT_PORT = 7700;
+    public static final int CLIENT_PORT =
+            NodePorts.ofBase(NodePorts.DEFAULT_BASE).http();
 
     private static final Comparator<ClusterKey> ORDER =
             Comparator.comparing(ClusterKey::namespace).thenComparing(ClusterKey::name);

@@ -147,7 +147,7 @@ final class Launched implements Child {
         }
     }
 
-    /** The end comes first, so that whoever hears of the exit knows whether anything is left. */
+    /** Completes the end before the exit, so that a thread that waits for the exit can tell if processes are left. */
     private void finish(int exitCode, Optional<String> failure) {
         end.complete(new End(exit.getNow(exitCode), failure));
         exit.complete(exitCode);

@@ -31,7 +31,7 @@ final class Launchers {
     private static final long KILL_LIMIT_NANOS = 2_000_000_000L;
     private static final long KILL_AGAIN_MILLIS = 2;
 
-    /** The children that are no strays: the launchers, and those that the agent has inherited through exec. */
+    /** Children that must not be killed as strays: the launchers, and processes inherited through exec. */
     private static final Set<Long> KNOWN = new HashSet<>();
 
     /** Null until it is prepared. */
