@@ -150,7 +150,7 @@ class TlsIT {
                     cluster.url(nodeId).toString());
             assertThat(members.out()).as("%s", members).contains("web-1");
         }
-        GmRun backup = GmRun.of(own, Map.of(), "backup", "copy", "--data", data.toString());
+        GmRun backup = GmRun.of(own, Map.of(), "backup", own.resolve("copy").toString(), "--data", data.toString());
         assertThat(backup.out()).as("at the admin port: %s", backup).contains("1 member");
         cluster.end();
     }
