@@ -14,6 +14,7 @@
     <module>libs/client</module>
     <module>libs/client/stork</module>
     <module>libs/client/spring</module>
+    <module>sidecar/rules</module>
     <module>node/membership</module>
     <module>node</module>
     <module>crds</module>
@@ -118,6 +119,7 @@
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client-spring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-agent-rules</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-sidecar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-crds</artifactId><version>${project.version}</version></dependency>

@@ -1,169 +1,67 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.sidecar.command.Signals;
-import io.groupmembership.sidecar.command.Supervision;
+import io.groupmembership.sidecar.command.Child;
+import io.groupmembership.sidecar.rules.Commands;
 import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.ExitCode;
-import io.groupmembership.sidecar.member.Membership;
+import java.io.IOException;
+import io.groupmembership.sidecar.command.Launch;
+import java.util.Optional;
+import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StopRequest;
-import java.time.Duration;
-import java.util.OptionalInt;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.ExitCode;
 
-/**
- * Runs the agent's process: the membership on a thread of its own, and the command as its {@link Supervision} says.
- *
- * <ul>
- *   <li>When the command is over, the member leaves, and the agent exits with the command's exit code.
- *   <li>When the membership has ended for good, the command is stopped with all processes that it has started, because
- *       none of them may continue as a member.
- * </ul>
- *
- * <p>One thread handles all events, one after the other.
- */
-final class Agent implements StatusBoard.Listener {
-    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
-    private static final int MAX_HAPPENINGS = 64;
-
-    /** The membership, from join to end. It ends when the stop request is made. */
-    @FunctionalInterface
-    interface Life {
-        Membership.Ending live();
-    }
-
-    private final StopRequest stop;
-    private final ErrorLines errors;
-    private final BlockingQueue<AgentEvent> happenings = new ArrayBlockingQueue<>(MAX_HAPPENINGS);
-
-    Agent(StopRequest stop, ErrorLines errors) {
-        this.stop = stop;
-        this.errors = errors;
-    }
-
-    /** Can be called from any thread. */
-    void signal(Signals signal) {
-        tell(new AgentEvent.Signalled(signal));
-    }
-
-    /** Can be called from any thread. */
-    void commandEnded(int exitCode) {
-        tell(new AgentEvent.CommandEnded(exitCode));
-    }
-
-    @Override
-    public void believes(long incarnation) {
-        tell(new AgentEvent.Believes(incarnation));
-    }
-
-    @Override
-    public void fenced(long incarnation) {
-        tell(new AgentEvent.Fenced(incarnation));
-    }
-
-    /** Runs until the end, and returns the exit code. */
-    int run(Life life, Supervision command) throws InterruptedException {
-        Thread.ofPlatform().name("membership").daemon().stackSize(512 * 1024).start(() -> live(life));
-        OptionalInt exitCode = OptionalInt.empty();
-        while (exitCode.isEmpty()) {
-            AgentEvent event = happenings.take();
-            exitCode = handle(event, command);
-            if (exitCode.isPresent() && !(event instanceof AgentEvent.MembershipEnded)) {
-                leave();
-            }
-        }
-        command.dismiss();
-        return exitCode.getAsInt();
-    }
-
-    private OptionalInt handle(AgentEvent event, Supervision command) throws InterruptedException {
-        return switch (event) {
-            case AgentEvent.Believes member -> command.believes(member.incarnation());
-            case AgentEvent.Fenced fenced -> command.fenced(fenced.incarnation());
-            case AgentEvent.Signalled signalled -> command.signalled(signalled.signal());
-            case AgentEvent.CommandEnded ended -> {
-                command.commandEnded();
-                yield OptionalInt.of(ended.exitCode());
-            }
-            case AgentEvent.MembershipEnded over -> {
-                int exitCode = explain(over.ending());
-                command.membershipEnded();
-                yield OptionalInt.of(exitCode);
-            }
-        };
-    }
-
-    private void live(Life life) {
-        Membership.Ending ending;
+/** Carries out the orders of {@link Commands} on the main thread, until the agent exits. */
+record Agent(StatusBoard board, Launch launch, OutputLines lines, ErrorLines errors) {
+    /**
+     * Returns the exit code.
+     *
+     * @param membership runs on a thread of its own
+     */
+    int run(Worker.Step membership) throws InterruptedException {
+        Thread.ofPlatform().name("membership").daemon().stackSize(512 * 1024).start(() -> live(membership));
         try {
-            ending = life.live();
-        } catch (RuntimeException e) {
-            ending = new Membership.Ending.Refused("the agent failed: " + e);
-        }
-        tell(new AgentEvent.MembershipEnded(ending));
-    }
-
-    /** Asks the membership to end, and waits no longer than its time limit. */
-    private void leave() throws InterruptedException {
-        stop.request(LEAVE_LIMIT);
-        long waitNanos = stop.remaining().toNanos();
-        while (waitNanos > 0) {
-            AgentEvent happening = happenings.poll(waitNanos, TimeUnit.NANOSECONDS);
-            if (happening instanceof AgentEvent.MembershipEnded) {
-                return;
+            while (true) {
+                switch (board.await(agent -> agent.commands().next())) {
+                    case Commands.Order.Start start -> start(start);
+                    case Commands.Order.Exit exit -> {
+                        return exit.code();
+                    }
+                }
             }
-            waitNanos = stop.remaining().toNanos();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // the launchers end the commands when the agent exits, and the lease runs out
+            errors.say("the agent failed: " + e);
+            return ExitCode.REFUSED;
         }
     }
 
-    private int explain(Membership.Ending ending) {
-        return switch (ending) {
-            case Membership.Ending.Stopped _ -> ExitCode.LEFT;
-            case Membership.Ending.Refused refused -> {
-                errors.say(refused.message());
-                yield ExitCode.REFUSED;
-            }
-            case Membership.Ending.NameTaken taken -> {
-                errors.say("skipping the command, because " + taken.message());
-                yield ExitCode.SKIPPED;
-            }
-            case Membership.Ending.TakenAway taken -> {
-                errors.say(taken.message());
-                yield ExitCode.TAKEN_AWAY;
-            }
-        };
+    private void live(Worker.Step membership) {
+        try {
+            membership.run();
+        } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
+            board.tell(agent -> agent.life().end(ExitCode.REFUSED, "the agent failed: " + e));
+        }
     }
 
-    /** If the queue is full, further signals are dropped, because they add nothing. Events that end the agent wait. */
-    private void tell(AgentEvent happening) {
-        if (happening instanceof AgentEvent.Signalled) {
-            happenings.offer(happening);
-            return;
+    private void start(Commands.Order.Start order) throws InterruptedException {
+        Run run = order.run();
+        if (!board.settings().hasDeadlines()) {
+            // on a terminal the command's output goes to the same place, so print earlier messages first
+            lines.awaitWritten(OutputLines.LIMIT);
         }
         try {
-            happenings.put(happening);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            Run.Launcher launcher = Child.start(
+                    launch.with(order.variables()),
+                    order.times(),
+                    remark -> board.tell(_ -> run.remark(remark)),
+                    status -> board.tell(_ -> run.reported(status)));
+            board.tell(_ -> run.started(launcher));
+        } catch (Child.TooLate e) {
+            board.tell(_ -> run.notStarted(Optional.empty()));
+        } catch (IOException e) {
+            board.tell(_ -> run.notStarted(Optional.of(ErrorLines.describe(e))));
         }
-    }
-
-    /** An event for the agent's main thread, in the order of arrival. */
-    sealed interface AgentEvent {
-        /** The membership is confirmed: for the first time under this incarnation, or again. */
-        record Believes(long incarnation) implements AgentEvent {}
-
-        /** The member's lease has run out. */
-        record Fenced(long incarnation) implements AgentEvent {}
-
-        /** The membership's thread has finished. */
-        record MembershipEnded(Membership.Ending ending) implements AgentEvent {}
-
-        /** A signal arrived. */
-        record Signalled(Signals signal) implements AgentEvent {}
-
-        /** The command ended with this code. */
-        record CommandEnded(int exitCode) implements AgentEvent {}
     }
 }

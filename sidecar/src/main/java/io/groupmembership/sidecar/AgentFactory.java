@@ -1,5 +1,9 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.sidecar.rules.Check;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.sidecar.member.Worker;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.PodRun;
@@ -10,7 +14,6 @@ import io.groupmembership.protocol.heartbeat.MemberHash;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.check.ApplicationHeartbeats;
 import io.groupmembership.sidecar.check.CheckOptions;
-import io.groupmembership.sidecar.check.Checker;
 import io.groupmembership.sidecar.check.Probe;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
@@ -18,27 +21,22 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.command.Launch;
-import io.groupmembership.sidecar.command.PerShard;
-import io.groupmembership.sidecar.command.Supervision;
-import io.groupmembership.sidecar.command.WhileLeader;
-import io.groupmembership.sidecar.command.WhileMember;
+import io.groupmembership.sidecar.rules.PerShard;
+import io.groupmembership.sidecar.rules.WhileLeader;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
-import io.groupmembership.sidecar.heartbeat.LeaseTimer;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AddressChoice;
-import io.groupmembership.sidecar.member.ApplicationState;
+import io.groupmembership.sidecar.rules.ApplicationState;
 import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.ExitCode;
+import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.Heartbeats;
-import io.groupmembership.sidecar.member.JoinLoop;
 import io.groupmembership.sidecar.member.Membership;
 import io.groupmembership.sidecar.member.OutputLines;
-import io.groupmembership.sidecar.member.Readers;
+import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StopRequest;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -53,53 +51,33 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a member's agent, according to its options. */
-record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, NodeList nodes, StatusBoard board) {
-    private static final Duration PATIENCE_OF_ONE_JOIN = Duration.ofSeconds(30);
+record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, StatusBoard board) {
     private static final Duration POLICY_LIMIT = Duration.ofSeconds(2);
 
-    /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
-    private static final Duration NOTICE = Duration.ofSeconds(10);
-
-    int joinOnce(PrintStream out) {
-        JoinLoop joinLoop = joinLoop(new OwnAddresses(options, nodes).ofApplication());
-        return switch (joinLoop.joinWithoutAgent(PATIENCE_OF_ONE_JOIN)) {
-            case JoinLoop.Outcome.Joined in -> {
-                out.println("member " + options.memberName() + " incarnation "
-                        + in.membership().incarnation() + " view "
-                        + in.membership().view() + " monitor "
-                        + in.membership().monitor());
-                out.flush();
-                JoinResponse.Lease lease = in.membership().lease();
-                errors.say(
-                        "no agent keeps running: if " + in.addresses().heartbeatAddress() + " misses " + lease.misses()
-                                + " heartbeats in a row (" + lease.misses() * lease.intervalMillis() / 1000.0 + " s), "
-                                + options.memberName()
-                                + (options.keep()
-                                        ? " is removed until it answers again"
-                                        : " is removed and must be joined again; with --keep, it joins again when it answers"));
-                yield ExitCode.LEFT;
-            }
-            case JoinLoop.Outcome.Refused refused -> refused(refused.message());
-            case JoinLoop.Outcome.InstanceEnded _,
-                    JoinLoop.Outcome.Postponed _,
-                    JoinLoop.Outcome.Succeeded _,
-                    JoinLoop.Outcome.Taken _,
-                    JoinLoop.Outcome.Stopped _ -> refused("another instance is the member " + options.memberName());
-        };
+    int joinOnce(PrintStream out) throws InterruptedException {
+        Errand.End end = live();
+        Optional<Life.Admission> admission = board.apply(agent -> agent.life().admission());
+        if (admission.isEmpty()) {
+            errors.say(end.message());
+            return end.exitCode();
+        }
+        JoinResponse membership = admission.get().membership();
+        out.println("member " + options.memberName() + " incarnation " + membership.incarnation() + " view "
+                + membership.view() + " monitor " + membership.monitor());
+        out.flush();
+        JoinResponse.Lease lease = membership.lease();
+        errors.say("no agent keeps running: if " + admission.get().addresses().heartbeatAddress() + " misses "
+                + lease.misses() + " heartbeats in a row (" + lease.misses() * lease.intervalMillis() / 1000.0 + " s), "
+                + options.memberName()
+                + (options.keep()
+                        ? " is removed until it answers again"
+                        : " is removed and must be joined again; with --keep, it joins again when it answers"));
+        return ExitCode.LEFT;
     }
 
-    private int refused(String message) {
-        errors.say(message);
-        return ExitCode.REFUSED;
-    }
-
-    /** Tells the board about the application. Returns why its command must not run, if that is known before the join. */
-    Optional<String> describeApplication() {
-        ApplicationState application = board.application();
-        application.hasRole(options.role());
-        application.stopsWith(options.stop());
-        options.perShard().ifPresent(application::runsPerShard);
-        boolean startsProcesses = !options.command().isEmpty()
+    /** Why the command must not run, if that is known before the join. */
+    Optional<String> refusal() {
+        boolean startsProcesses = options.hasCommand()
                 || options.check()
                         .filter(check -> check.target() instanceof CheckOptions.Target.Command)
                         .isPresent();
@@ -107,24 +85,14 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         if (unable.isPresent()) {
             return unable;
         }
-        if (options.perShard().isPresent() && !Child.isAlwaysFound()) {
-            return Optional.of("--per-shard: requires Linux with /proc, to find all processes of the command");
+        if (options.hasCommand() && options.hasDeadlines() && !Child.isAlwaysFound()) {
+            return Optional.of((options.perShard().isPresent() ? "--per-shard" : "--while-leader")
+                    + ": requires Linux with /proc, to find all processes of the command");
         }
-        if (options.whileLeader().isEmpty()) {
-            return Optional.empty();
+        if (board.apply(agent -> agent.application().dependsOnPolicy())) {
+            policy().ifPresent(policy -> board.tell(agent -> agent.application().policy(policy)));
         }
-        WhileLeader.Options whileLeader = options.whileLeader().get();
-        boolean hasCommand = !options.command().isEmpty();
-        if (hasCommand && !Child.isAlwaysFound()) {
-            return Optional.of("--while-leader: requires Linux with /proc, to find all processes of the command");
-        }
-        // a sidecar that exits would only be started again
-        boolean isBinding = hasCommand && whileLeader.isStopTimeGiven();
-        application.runsWhileLeader(whileLeader.stopTime(), isBinding);
-        if (isBinding) {
-            policy().ifPresent(policy -> application.policy(policy.intervalMillis(), policy.misses()));
-        }
-        return application.refusal();
+        return board.apply(agent -> agent.application().refusal());
     }
 
     /** Empty if no node tells. The answer to the join has it too, but a join may replace a running member. */
@@ -140,32 +108,27 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         return Optional.empty();
     }
 
-    /** @param ended gets the exit code of the command */
-    Supervision supervision(OutputLines lines, IntConsumer ended) {
-        if (options.command().isEmpty()) {
-            return Supervision.WITHOUT_COMMAND;
-        }
-        Launch launch =
-                new Launch(options.memberName(), options.command(), environment(), options.stop(), lines, errors);
-        if ((options.perShard().isPresent() || options.whileLeader().isPresent()) && launch.leavesAContainer()) {
+    Launch launch() {
+        Launch launch = new Launch(options.command(), environment(), options.stop());
+        if (options.hasDeadlines() && launch.leavesAContainer()) {
             errors.say("warning: a container runs on if its client is killed, so two copies can run. End it with"
                     + " --stop-command, such as 'docker rm -f NAME'");
         }
-        if (options.perShard().isPresent()) {
-            return new PerShard(launch, options.perShard().get(), board, stop, ended);
-        }
-        return options.whileLeader().isPresent()
-                ? new WhileLeader(launch, options.whileLeader().get(), board, stop, ended)
-                : new WhileMember(launch, options.onFence(), stop, ended);
+        return launch;
     }
 
-    /** Starts the check, if there is one. */
-    Optional<Checker> checker() throws TlsException {
+    /** Starts the check, if there is one, on a thread of its own, so that heartbeats never wait for it. */
+    Optional<Worker> checker() throws TlsException {
         if (options.check().isEmpty()) {
             return Optional.empty();
         }
         CheckOptions check = options.check().get();
-        return Optional.of(new Checker(check, Probe.of(check.target(), environment(), errors), board, errors));
+        Probe probe = Probe.of(check.target(), environment(), errors);
+        return Optional.of(new Worker("check", () -> {
+            Check due = board.await(agent -> Optional.of(agent.check()).filter(Check::isDue));
+            Optional<String> failure = probe.failure(check.timeout());
+            board.tell(_ -> due.checked(failure));
+        }));
     }
 
     private Map<String, String> environment() {
@@ -214,69 +177,24 @@ record AgentFactory(AgentOptions options, StopRequest stop, ErrorLines errors, N
         }
     }
 
-    Membership.Ending live() {
+    Errand.End live() throws InterruptedException {
         OwnAddresses addresses = new OwnAddresses(options, nodes);
-        if (options.heartbeat() != HeartbeatMode.UDP) {
-            return membership(
-                            addresses.ofApplication(),
-                            new ApplicationHeartbeats(options.heartbeat(), addresses.ofApplicationHeartbeats()))
-                    .live();
+        if (!options.isLeased()) {
+            return live(
+                    addresses.ofApplication(),
+                    new ApplicationHeartbeats(options.heartbeat(), addresses.ofApplicationHeartbeats()));
         }
-        AtomicReference<@Nullable Membership> membership = new AtomicReference<>();
         MemberAnswers answers = new MemberAnswers(
-                MemberHash.of(options.namespace(), options.group(), options.memberId()),
-                BootClock.system(),
-                board,
-                () -> askForKey(membership.get()));
+                MemberHash.of(options.namespace(), options.group(), options.memberId()), BootClock.system(), board);
         HttpProbes probes = probesComeWithHeartbeats() ? head -> ProbeApi.answer(head, board) : HttpProbes.ELSEWHERE;
         try (OwnAddresses.OfAgent place = addresses.new OfAgent(answers, probes, errors);
-                LeaseTimer _ = new LeaseTimer(board, BootClock.system())) {
-            Membership life = membership(place, answers);
-            membership.set(life);
-            if (options.command().isEmpty() && options.metadata().containsKey(PodRun.POD_UID)) {
-                board.readers().whenLaterProcessAsks(new Readers.LaterProcess(life::joinAnew, life::askAboutRun));
-            }
-            return life.live();
+                Worker _ = board.leaseTimer()) {
+            return live(place, answers);
         }
     }
 
-    private static void askForKey(@Nullable Membership membership) {
-        if (membership != null) {
-            membership.askForKey();
-        }
-    }
-
-    private Membership membership(AddressChoice place, Heartbeats heartbeats) {
-        return new Membership(
-                nodes,
-                path(),
-                joinLoop(place),
-                board,
-                stop,
-                errors,
-                new Random(),
-                heartbeats,
-                options.waitsWhenReplaced());
-    }
-
-    private JoinLoop joinLoop(AddressChoice place) {
-        boolean skips =
-                options.whileLeader().filter(WhileLeader.Options::orSkip).isPresent();
-        JoinLoop.Manner manner =
-                new JoinLoop.Manner(options.role(), options.whileLeader().isPresent(), !skips, replacesAfter());
-        return new JoinLoop(nodes, path(), place, manner, options.metadata(), stop, errors, new Random());
-    }
-
-    /**
-     * A member with the name that the user has set is this process's predecessor, which usually ends soon. If it does
-     * not, it may be another process by mistake, so there is time to notice that. Two processes that are both named
-     * after their host are more likely different members. The nodes themselves know which pod replaces another.
-     */
-    private Optional<Duration> replacesAfter() {
-        if (!options.isNamed()) {
-            return Optional.empty();
-        }
-        return Optional.of(options.metadata().containsKey(PodRun.POD_UID) ? Duration.ZERO : NOTICE);
+    private Errand.End live(AddressChoice place, Heartbeats heartbeats) throws InterruptedException {
+        return new Membership(nodes, path(), board, options.metadata(), place, heartbeats).live();
     }
 
     private GroupPath path() {

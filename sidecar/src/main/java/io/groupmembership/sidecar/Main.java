@@ -1,20 +1,22 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.sidecar.rules.AgentParts;
+import java.security.SecureRandom;
+import io.groupmembership.protocol.clock.ThisMachine;
+import io.groupmembership.sidecar.member.Worker;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Variables;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.tls.TlsException;
-import io.groupmembership.sidecar.check.Checker;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.Signals;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.ExitCode;
+import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StopRequest;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -192,31 +194,27 @@ public final class Main {
             errors.say(ErrorLines.describe(e));
             return ExitCode.USAGE;
         }
-        StopRequest stop = new StopRequest();
         NodeList nodes = new NodeList(options.servers(), transport, new Random());
-        StatusBoard board = options.heartbeat() == HeartbeatMode.UDP
-                ? StatusBoard.withLease(options.memberName(), lines::say, BootClock.system())
-                : StatusBoard.withoutLease(options.memberName(), lines::say);
-        AgentFactory member = new AgentFactory(options, stop, errors, nodes, board);
+        AgentParts parts = new AgentParts(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
+        StatusBoard board = new StatusBoard(options, parts, lines::say, errors, BootClock.system());
+        AgentFactory member = new AgentFactory(options, errors, nodes, board);
         if (options.joinsOnceOnly()) {
             return member.joinOnce(out);
         }
-        Optional<String> refusal = member.describeApplication();
+        Optional<String> refusal = member.refusal();
         if (refusal.isPresent()) {
             errors.say(refusal.get());
             return ExitCode.USAGE;
         }
-        Agent agent = new Agent(stop, errors);
-        board.tells(agent);
-        Signals.listen(agent::signal);
+        Signals.listen(signal -> board.tell(agent -> agent.commands().signalled(signal)));
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
-        Optional<Checker> checker = Optional.empty();
+        Optional<Worker> checker = Optional.empty();
         try {
             checker = member.checker();
             localApi = member.localApi();
             probeApi = member.probeApi();
-            return agent.run(member::live, member.supervision(lines, agent::commandEnded));
+            return new Agent(board, member.launch(), lines, errors).run(member::live);
         } catch (TlsException e) {
             errors.say("--check-ca: " + ErrorLines.describe(e));
             return ExitCode.USAGE;
@@ -224,7 +222,7 @@ public final class Main {
             errors.say(ErrorLines.describe(e));
             return ExitCode.REFUSED;
         } finally {
-            checker.ifPresent(Checker::close);
+            checker.ifPresent(Worker::closeAndWait);
             localApi.ifPresent(LocalApi::close);
             probeApi.ifPresent(ProbeApi::close);
         }

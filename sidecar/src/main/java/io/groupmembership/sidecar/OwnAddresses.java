@@ -9,7 +9,7 @@ import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.member.AddressChoice;
 import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.JoinLoop.Addresses;
+import io.groupmembership.sidecar.rules.Addresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -1,5 +1,13 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.sidecar.rules.AgentState;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import io.groupmembership.sidecar.member.StatusBoard;
+import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThat;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -9,11 +17,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.groupmembership.sidecar.check.Health;
-import io.groupmembership.sidecar.member.Backoff;
-import io.groupmembership.sidecar.member.JoinDecision;
-import io.groupmembership.sidecar.member.PresenceDecision;
-import io.groupmembership.sidecar.member.Unreached;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
@@ -45,22 +48,22 @@ class ArchitectureTest {
                 .check(AGENT);
     }
 
+    /** ArchUnit can't see the lock of a block, so this reads the source. */
     @Test
-    void decisionsUseNoIoAndNoClock() {
-        classes()
-                .that()
-                .belongToAnyOf(Backoff.class, JoinDecision.class, PresenceDecision.class, Unreached.class, Health.class)
-                .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.groupmembership.sidecar.member",
-                        "io.groupmembership.sidecar.check",
-                        "io.groupmembership.sidecar.cluster",
-                        "io.groupmembership.protocol..",
-                        "java.lang..",
-                        "java.time",
-                        "java.util..",
-                        "org.jspecify.annotations")
+    void noClassTakesTheLockOfAnother() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String own = file.getFileName().toString().replace(".java", ".class");
+                assertThat(Files.readString(file)).as("%s", file).doesNotContainPattern("synchronized \\((?!this\\)|" + own + ")");
+            }
+        }
+    }
+
+    @Test
+    void onlyTheBoardKeepsTheState() {
+        fields().that().haveRawType(AgentState.class)
+                .and().areDeclaredInClassesThat().resideOutsideOfPackage("..rules")
+                .should().beDeclaredIn(StatusBoard.class)
                 .check(AGENT);
     }
 }

@@ -1,17 +1,13 @@
 package io.groupmembership.sidecar.check;
 
+import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.protocol.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * How to check the application.
- *
- * @param failures how many in a row make the member not ready
- * @param start how long the application may take until it first passes
- */
-public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start) {
+/** How to check the application. */
+public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start) implements Health.Timing {
     /** What passes. */
     public sealed interface Target {
         /**

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.check;
 
+import java.util.Optional;
+import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.TlsException;
@@ -25,6 +27,16 @@ import java.util.function.IntPredicate;
 public interface Probe {
     /** @throws IOException if the application fails, with the reason */
     void run(Duration limit) throws IOException, InterruptedException;
+
+    /** Why the application fails; empty if it passes. */
+    default Optional<String> failure(Duration limit) throws InterruptedException {
+        try {
+            run(limit);
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of(ErrorLines.describe(e));
+        }
+    }
 
     /** @param environment for a command, in addition to that of the agent */
     static Probe of(Target target, Map<String, String> environment, ErrorLines errors) throws TlsException {
@@ -77,22 +89,12 @@ public interface Probe {
 
     private static void command(String script, Map<String, String> environment, Duration limit)
             throws IOException, InterruptedException {
-        Child shell = Child.start(
-                List.of("/bin/sh", "-c", "exec </dev/null >/dev/null 2>&1\n" + script),
-                environment,
-                Duration.ZERO,
-                _ -> {});
-        int exitCode;
-        try {
-            exitCode = shell.exit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the check's command has not ended within " + Durations.text(limit.toMillis()));
-        } finally {
-            shell.end(Duration.ZERO);
-        }
+        int exitCode = Child.runScript("exec </dev/null >/dev/null 2>&1\n" + script, environment, limit, Duration.ZERO)
+                .orElseThrow(() ->
+                        new IOException("the check's command has not ended within " + Durations.text(limit.toMillis())));
         if (exitCode != 0) {
             throw new IOException("the check's command exited with " + exitCode
-                    + (exitCode == Child.CANNOT_START
+                    + (exitCode == ExitCode.CANNOT_START
                             ? ": not found. A URL begins with http://, https:// or tcp://"
                             : ""));
         }

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.protocol.events.EventStream;
+import java.util.function.Predicate;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
@@ -294,6 +296,23 @@ public final class HttpCall implements Closeable {
             throw new IOException("the response is larger than " + bytes + " bytes");
         }
         return read;
+    }
+
+    /**
+     * Reads server-sent events until the stream ends, or until the listener returns false.
+     *
+     * @param heard is called whenever anything arrives
+     */
+    public <T> void readEvents(Duration silenceLimit, Runnable heard, EventStream.DataReader<T> reader, Predicate<T> listener)
+            throws IOException {
+        limitEachRead(silenceLimit);
+        EventStream events = new EventStream(body(), heard);
+        for (var event = events.next(reader); event.isPresent(); event = events.next(reader)) {
+            T data = event.get().data();
+            if (data != null && !listener.test(data)) {
+                return;
+            }
+        }
     }
 
     /** Can be called from any thread, even while another one reads. Skips TLS's closing message, which could block. */

@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.command;
 
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.member.OutputLines;
-import io.groupmembership.sidecar.member.StopMethod;
+import io.groupmembership.sidecar.rules.StopMethod;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,19 +11,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How to start and stop the agent's command.
+ * How to start and stop a command.
  *
- * @param environment the variables that every run gets, in addition to those of the agent
+ * @param environment variables in addition to those of the agent
  */
-public record Launch(
-        String memberName,
-        List<String> command,
-        Map<String, String> environment,
-        StopMethod stop,
-        OutputLines lines,
-        ErrorLines errors) {
-    static final String TOO_LATE = "stopping the command, because no heartbeat has renewed the lease in time";
-
+public record Launch(List<String> command, Map<String, String> environment, StopMethod stop) {
     private static final Set<String> CONTAINER_CLIENTS = Set.of("docker", "docker-compose", "podman", "nerdctl");
     private static final Set<String> STARTS = Set.of("run", "start", "exec", "up");
 
@@ -36,16 +28,9 @@ public record Launch(
         return stop.command().isEmpty() && words.stream().anyMatch(STARTS::contains);
     }
 
-    /** @param ofRun further variables */
-    Map<String, String> with(Map<String, String> ofRun) {
+    public Launch with(Map<String, String> variables) {
         Map<String, String> all = new HashMap<>(environment);
-        all.putAll(ofRun);
-        return all;
-    }
-
-    /** Returns the exit code. */
-    int failed(IOException e) {
-        errors.say("can't start the command: " + ErrorLines.describe(e));
-        return Child.CANNOT_START;
+        all.putAll(variables);
+        return new Launch(command, all, stop);
     }
 }

@@ -1,7 +1,9 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Signal;
 import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.sidecar.member.StopMethod;
+import io.groupmembership.sidecar.rules.StopMethod;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,61 +21,25 @@ import java.util.stream.Collectors;
  * A command whose parent is a launcher. The launcher sends all signals, and keeps the deadlines whatever happens to the
  * agent. If the launcher is killed, this kills the command at once. Times are those of the boot clock.
  */
-final class Launched implements Child {
-    private static final long NEVER = Long.MAX_VALUE;
-    private static final int KILLED = 137;
-
-    /** These two are longer than the launcher's own limits. */
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
-
-    private static final Duration STOP_COMMAND_LIMIT = Duration.ofSeconds(65);
-
-    /**
-     * How a run has ended.
-     *
-     * @param failure why some of its work may go on; empty if nothing is left
-     */
-    record End(int exitCode, Optional<String> failure) {}
-
-    /** @param stopNanos between the stop signal and SIGKILL if the agent is killed */
-    record Times(long terminateAtNanos, long killAtNanos, long stopNanos) {}
-
+final class Launched implements Run.Launcher {
     private final LauncherLink link;
-    private final StopMethod method;
-    private final Map<String, String> environment;
+    private final Launch launch;
     private final Consumer<String> remarks;
-    private final Runnable changed;
+    private final Consumer<Run.Status> reports;
     private final long pid;
-    private final CompletableFuture<Integer> exit = new CompletableFuture<>();
-    private final CompletableFuture<End> end = new CompletableFuture<>();
-    private volatile boolean interrupted;
+    private Run.Status status = Run.Status.RUNNING;
     private volatile boolean released;
 
-    /** The launcher has not started the command, because its deadline had passed. */
-    static final class TooLate extends IOException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /**
-     * @param remarks gets what the user should know
-     * @param changed is called on another thread after each message of the launcher
-     */
-    Launched(
-            List<String> command,
-            Map<String, String> environment,
-            StopMethod method,
-            Times times,
-            Consumer<String> remarks,
-            Runnable changed)
-            throws IOException {
-        this.method = method;
-        this.environment = environment;
+    /** The parameters are explained at {@link Child#start}. */
+    Launched(Launch launch, Run.Times times, Consumer<String> remarks, Consumer<Run.Status> reports) throws IOException {
+        this.launch = launch;
         this.remarks = remarks;
-        this.changed = changed;
+        this.reports = reports;
+        StopMethod method = launch.stop();
         CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
         startFollower(hasStarted);
         try {
-            link = new LauncherLink(command, environment);
+            link = new LauncherLink(launch.command(), launch.environment());
             link.send("run " + method.signal().number() + (method.onlyFirst() ? " 1 " : " 0 ") + times.stopNanos() + " "
                     + times.terminateAtNanos() + " " + times.killAtNanos() + " "
                     + method.command().orElse(""));
@@ -101,13 +67,6 @@ final class Launched implements Child {
         }
     }
 
-    static Launched withoutDeadline(
-            List<String> command, Map<String, String> environment, Duration grace, Consumer<String> remarks)
-            throws IOException {
-        return new Launched(
-                command, environment, StopMethod.USUAL, new Times(NEVER, NEVER, grace.toNanos()), remarks, () -> {});
-    }
-
     private IOException notStarted(Optional<String> answer) {
         if (answer.isEmpty()) {
             // it may have started the command just before
@@ -115,7 +74,7 @@ final class Launched implements Child {
             return new IOException("its launcher has ended");
         }
         Optional<String> _ = link.receive();
-        return answer.get().equals("late") ? new TooLate() : new IOException(rest(answer.get()));
+        return answer.get().equals("late") ? new Child.TooLate() : new IOException(rest(answer.get()));
     }
 
     private static String rest(String message) {
@@ -124,47 +83,41 @@ final class Launched implements Child {
 
     private void follow() {
         for (Optional<String> message = link.receive(); message.isPresent(); message = link.receive()) {
-            take(message.get());
-            changed.run();
+            status = after(message.get());
+            reports.accept(status);
         }
-        if (!end.isDone() && !released) {
-            interrupted |= !exit.isDone();
+        if (status.end().isEmpty() && !released) {
             remarks.accept("killing the command, because its launcher has ended");
-            finish(KILLED, cleanUp());
-            changed.run();
+            reports.accept(status.stopping().ended(Run.KILLED, cleanUp()));
         }
     }
 
-    private void take(String message) {
+    private Run.Status after(String message) {
         String[] words = message.split(" ", -1);
-        switch (words[0]) {
-            case "stopping" -> interrupted |= !exit.isDone();
-            case "killed" -> remarks.accept("the command has not ended in time, and got SIGKILL");
-            case "exited" -> exit.complete(Integer.valueOf(words[1]));
-            case "survived" -> finish(KILLED, survived(rest(message)));
-            case "ended" -> finish(Integer.parseInt(words[1]), ofStopCommand(Integer.parseInt(words[2])));
-            default -> remarks.accept("the launcher is of another release: it says " + words[0]);
-        }
-    }
-
-    /** Completes the end before the exit, so that a thread that waits for the exit can tell if processes are left. */
-    private void finish(int exitCode, Optional<String> failure) {
-        end.complete(new End(exit.getNow(exitCode), failure));
-        exit.complete(exitCode);
+        return switch (words[0]) {
+            case "stopping" -> status.stopping();
+            case "exited" -> status.exited(Integer.parseInt(words[1]));
+            case "survived" -> status.ended(Run.KILLED, survived(rest(message)));
+            case "ended" -> status.ended(Integer.parseInt(words[1]), ofStopCommand(Integer.parseInt(words[2])));
+            default -> {
+                remarks.accept(
+                        words[0].equals("killed")
+                                ? "the command has not ended in time, and got SIGKILL"
+                                : "the launcher is of another release: it says " + words[0]);
+                yield status;
+            }
+        };
     }
 
     /** Does the work of a launcher that was killed. */
     private Optional<String> cleanUp() {
         try {
             Set<Long> survivors = Launchers.killStrays();
-            Optional<String> failure = Optional.empty();
-            if (method.command().isPresent()) {
-                Launched stop = withoutDeadline(
-                        List.of("/bin/sh", "-c", method.command().get()), environment, STOP_COMMAND_LIMIT, _ -> {});
-                int exitCode = await(stop.exit, STOP_COMMAND_LIMIT).orElse(KILLED);
-                stop.end(Duration.ZERO);
-                failure = ofStopCommand(exitCode);
-            }
+            Optional<String> script = launch.stop().command();
+            Optional<String> failure = script.isEmpty()
+                    ? Optional.empty()
+                    : ofStopCommand(Child.runScript(script.get(), launch.environment(), Run.STOP_COMMAND_LIMIT, Run.STOP_COMMAND_LIMIT)
+                            .orElse(Run.KILLED));
             return survivors.isEmpty()
                     ? failure
                     : survived(survivors.stream().map(String::valueOf).collect(Collectors.joining(" ")));
@@ -182,59 +135,27 @@ final class Launched implements Child {
         return exitCode == 0 ? Optional.empty() : Optional.of("the stop command has failed with code " + exitCode);
     }
 
-    void setDeadlines(long terminateAtNanos, long killAtNanos) {
-        link.send("until " + terminateAtNanos + " " + killAtNanos);
-    }
-
-    /** Whether the launcher has begun to stop the command, or was killed, before the first process had exited. */
-    boolean wasInterrupted() {
-        return interrupted;
-    }
-
-    /** @param killAtNanos its last deadline; a launcher that is silent for long after that counts as a failure */
-    Optional<End> endBy(long killAtNanos, long nowNanos) throws InterruptedException {
-        Duration limit = method.command().isPresent() ? KILL_LIMIT.plus(STOP_COMMAND_LIMIT) : KILL_LIMIT;
-        if (nowNanos - killAtNanos > limit.toNanos() && !end.isDone()) {
-            // after a pause of the agent, the launcher's last message may still be on its way
-            end.complete(await(end, Duration.ofSeconds(1))
-                    .orElse(new End(KILLED, Optional.of("the command's launcher does not answer"))));
-        }
-        return Optional.ofNullable(end.getNow(null));
-    }
-
     @Override
     public long pid() {
         return pid;
     }
 
     @Override
-    public CompletableFuture<Integer> exit() {
-        return exit;
+    public void setDeadlines(long terminateAtNanos, long killAtNanos) {
+        link.send("until " + terminateAtNanos + " " + killAtNanos);
     }
 
     @Override
-    public void signal(int number) {
-        link.send("signal " + number);
+    public void send(Signal signal) {
+        link.send("signal " + Signals.number(signal));
     }
 
     @Override
-    public boolean hasEnded() {
-        return end.isDone() && end.join().failure().isEmpty();
-    }
-
-    @Override
-    public void end(Duration grace) throws InterruptedException {
-        setDeadlines(0, BootClock.system().nanos() + grace.toNanos());
-        // after that, the launcher goes on trying
-        Optional<End> _ = await(end, grace.plus(KILL_LIMIT));
-    }
-
-    /** Unlike completeOnTimeout, this needs no further thread. */
-    private static <T> Optional<T> await(CompletableFuture<T> result, Duration limit) throws InterruptedException {
-        try {
-            return Optional.of(result.get(limit.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty();
+    public void pass(Signal signal) {
+        if (signal == Signal.TERM) {
+            link.send("signal " + launch.stop().signal().number());
+        } else if (!Signals.comesFromTerminal(signal, pid)) {
+            send(signal);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.sidecar.rules.Signal;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
@@ -45,7 +46,7 @@ final class LauncherLink {
             try (Arena arena = Arena.ofConfined()) {
                 Libc.call("send", socket, Libc.string(arena, bytes), bytes.length, DONT_WAIT_AND_NO_SIGNAL);
             }
-            Libc.call("kill", launcher, Signals.CONT.number());
+            Libc.call("kill", launcher, Signals.number(Signal.CONT));
         }
     }
 

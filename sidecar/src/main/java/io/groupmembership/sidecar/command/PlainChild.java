@@ -1,5 +1,11 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.protocol.clock.BootClock;
+import java.util.function.Consumer;
+import java.util.Optional;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Signal;
+import java.util.concurrent.locks.LockSupport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -10,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A command on another system than Linux. Its processes are those that still descend from the first one. */
-final class PlainChild implements Child {
-    private static final long LOOK_MILLIS = 20;
+final class PlainChild implements Run.Launcher {
+    private static final long LOOK_NANOS = 20_000_000;
 
     /** Ends them if the agent is killed, which ends the input. */
     private static final String GUARD = """
@@ -28,10 +34,13 @@ final class PlainChild implements Child {
     /** They may have lost their parent since. */
     private final Set<ProcessHandle> seen = ConcurrentHashMap.newKeySet();
 
-    PlainChild(List<String> command, Map<String, String> environment, Duration grace) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    private final CompletableFuture<Long> killAtNanos = new CompletableFuture<>();
+
+    /** @param grace between SIGTERM and SIGKILL if the agent is killed */
+    PlainChild(Launch launch, Duration grace, Consumer<Run.Status> reports) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(launch.command()).inheritIO();
         Environment.restore(builder.environment());
-        builder.environment().putAll(environment);
+        builder.environment().putAll(launch.environment());
         first = builder.start();
         ProcessBuilder guarding = new ProcessBuilder(
                         "/bin/sh",
@@ -50,6 +59,7 @@ final class PlainChild implements Child {
             first.destroyForcibly();
             throw e;
         }
+        Thread.ofPlatform().name("command").daemon().stackSize(256 * 1024).start(() -> follow(reports));
     }
 
     @Override
@@ -57,16 +67,38 @@ final class PlainChild implements Child {
         return first.pid();
     }
 
+    private void follow(Consumer<Run.Status> reports) {
+        Object _ = CompletableFuture.anyOf(first.onExit(), killAtNanos).join();
+        if (!first.isAlive()) {
+            Run.Status exited = Run.Status.RUNNING.exited(first.exitValue());
+            reports.accept(alive().isEmpty() ? exited.ended(Run.KILLED, Optional.empty()) : exited);
+        }
+        long endNanos = killAtNanos.join();
+        alive().forEach(ProcessHandle::destroy);
+        while (!alive().isEmpty() && endNanos - BootClock.system().nanos() > 0) {
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        alive().forEach(ProcessHandle::destroyForcibly);
+        release();
+        reports.accept(Run.Status.RUNNING.ended(first.isAlive() ? Run.KILLED : first.exitValue(), Optional.empty()));
+    }
+
+    /** Only stops it: on these systems, no command has a deadline. */
     @Override
-    public CompletableFuture<Integer> exit() {
-        return first.onExit().thenApply(Process::exitValue);
+    public void setDeadlines(long terminateAtNanos, long newKillAtNanos) {
+        killAtNanos.complete(newKillAtNanos);
     }
 
     @Override
-    public void signal(int number) {
+    public void send(Signal signal) {
         if (alive().contains(first.toHandle())) {
-            Libc.call("kill", first.pid(), number);
+            Libc.call("kill", first.pid(), Signals.number(signal));
         }
+    }
+
+    @Override
+    public void pass(Signal signal) {
+        send(signal);
     }
 
     private Set<ProcessHandle> alive() {
@@ -74,22 +106,6 @@ final class PlainChild implements Child {
         List.copyOf(seen).forEach(process -> process.descendants().forEach(seen::add));
         seen.removeIf(process -> !process.isAlive());
         return Set.copyOf(seen);
-    }
-
-    @Override
-    public boolean hasEnded() {
-        return alive().isEmpty();
-    }
-
-    @Override
-    public void end(Duration grace) throws InterruptedException {
-        long begunNanos = System.nanoTime();
-        alive().forEach(ProcessHandle::destroy);
-        while (!hasEnded() && System.nanoTime() - begunNanos < grace.toNanos()) {
-            Thread.sleep(LOOK_MILLIS);
-        }
-        alive().forEach(ProcessHandle::destroyForcibly);
-        release();
     }
 
     @Override

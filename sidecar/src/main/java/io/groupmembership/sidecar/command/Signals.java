@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.command;
 
+import io.groupmembership.sidecar.rules.Signal;
 import io.groupmembership.protocol.lease.StopSignal;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -13,52 +14,33 @@ import java.util.function.Consumer;
  * POSIX signals, received and sent.
  *
  * <p>Java can only receive signals through {@code sun.misc.Signal} in the module jdk.unsupported. The compiler always
- * warns about it, so this class uses reflection. SIGUSR2 is missing, because Java suspends its own threads with it.
+ * warns about it, so this class uses reflection.
  */
-public enum Signals {
-    HUP(1),
-    INT(2),
-    TERM(15),
-    /** The agent also sends this when the member is fenced. */
-    USR1(onMac() ? 30 : 10),
-    WINCH(28),
-    /** The member is no longer fenced. Not SIGUSR2: it would end a command that does not handle it, just when all is well again. */
-    CONT(onMac() ? 19 : 18);
+public final class Signals {
+    private Signals() {}
 
-    private final int number;
-
-    Signals(int number) {
-        this.number = number;
-    }
-
-    private static boolean onMac() {
-        return System.getProperty("os.name").startsWith("Mac");
-    }
-
-    int number() {
-        return number;
-    }
-
-    /** Whether it usually ends a process on purpose. The others are only passed on. */
-    boolean asksToEnd() {
-        return this == HUP || this == INT || this == TERM;
-    }
-
-    /** The exit code that shells report for a process that this signal has ended. */
-    public int exitCode() {
-        return 128 + number;
+    static int number(Signal signal) {
+        boolean onMac = System.getProperty("os.name").startsWith("Mac");
+        return switch (signal) {
+            case HUP -> 1;
+            case INT -> 2;
+            case TERM -> 15;
+            case USR1 -> onMac ? 30 : 10;
+            case WINCH -> 28;
+            case CONT -> onMac ? 19 : 18;
+        };
     }
 
     /**
-     * Passes these signals, except SIGCONT, to the listener, on a thread of the runtime, instead of the default action.
+     * Passes the signals, except SIGCONT, to the listener, on a thread of the runtime, instead of the default action.
      * Signals that were ignored when this process started (nohup) stay ignored.
      */
-    public static void listen(Consumer<Signals> listener) {
+    public static void listen(Consumer<Signal> listener) {
         try {
             Class<?> signalClass = Class.forName("sun.misc.Signal");
             Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");
-            for (Signals signal : values()) {
-                if (signal == CONT) {
+            for (Signal signal : Signal.values()) {
+                if (signal == Signal.CONT) {
                     continue;
                 }
                 Object handler = Proxy.newProxyInstance(
@@ -83,18 +65,11 @@ public enum Signals {
         }
     }
 
-    /**
-     * Forwards this signal to the first process, unless a terminal has sent it there too: many programs abort at once at a
-     * second Ctrl-C.
-     *
-     * @param instead of SIGTERM
-     */
-    void passTo(Child command, StopSignal instead) {
-        if ((this != INT && this != WINCH)
-                || !isInForeground("self")
-                || !isInForeground(Long.toString(command.pid()))) {
-            command.signal(this == TERM ? instead.number() : number);
-        }
+    /** Whether the process has got it too, from a terminal. Many programs abort at once at a second Ctrl-C. */
+    static boolean comesFromTerminal(Signal signal, long pid) {
+        return (signal == Signal.INT || signal == Signal.WINCH)
+                && isInForeground("self")
+                && isInForeground(Long.toString(pid));
     }
 
     /** Whether a process is in the foreground of a terminal. */

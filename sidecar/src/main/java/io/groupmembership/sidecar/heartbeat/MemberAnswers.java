@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.heartbeat;
 
+import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * others. An answer is as large as its request.
  *
  * <p>A datagram for this member with an unknown key triggers a request for the key, but not too often, because anybody
- * can send such a datagram. Thread-safe.
+ * can send such a datagram. The board's lock guards its state.
  */
 public final class MemberAnswers implements Heartbeats {
     private static final long KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,7 +52,6 @@ public final class MemberAnswers implements Heartbeats {
     private final long memberHash;
     private final LeaseClock clock;
     private final StatusBoard board;
-    private final Runnable keyWanted;
     private final HeartbeatCounts counts = new HeartbeatCounts();
     private final SeatHeartbeats heartbeat = new SeatHeartbeats(() -> new MemberHeartbeat(Drift.BOUND));
     private final DatagramSeal seal = new DatagramSeal();
@@ -62,16 +62,14 @@ public final class MemberAnswers implements Heartbeats {
     private boolean keyAsked;
     private long keyAskedNanos;
 
-    /** @param keyWanted is run on the thread that received a datagram with an unknown key, and must not block */
-    public MemberAnswers(long memberHash, LeaseClock clock, StatusBoard board, Runnable keyWanted) {
+    public MemberAnswers(long memberHash, LeaseClock clock, StatusBoard board) {
         this.memberHash = memberHash;
         this.clock = clock;
         this.board = board;
-        this.keyWanted = keyWanted;
     }
 
     @Override
-    public synchronized void adopt(long incarnation, Optional<HeartbeatKey> key) {
+    public void adopt(long incarnation, Optional<HeartbeatKey> key) {
         if (heartbeat.adopt(incarnation)) {
             keys.clear();
         }
@@ -82,20 +80,20 @@ public final class MemberAnswers implements Heartbeats {
     }
 
     /** @param listener must not block */
-    synchronized void onAdoption(Runnable listener) {
-        adopted = listener;
+    void onAdoption(Runnable listener) {
+        board.tell(_ -> adopted = listener);
     }
 
     /** Whether this is a ping for an incarnation that the answer to a join may still bring. */
-    synchronized boolean isEarly(Datagram received) {
+    boolean isEarly(Datagram received) {
         return received.isWellFormed()
                 && received.type() == DatagramType.PING
                 && received.memberHash() == memberHash
-                && received.incarnation() > heartbeat.incarnation();
+                && board.apply(_ -> received.incarnation() > heartbeat.incarnation());
     }
 
     @Override
-    public synchronized void end() {
+    public void end() {
         heartbeat.end();
         keys.clear();
     }
@@ -104,22 +102,14 @@ public final class MemberAnswers implements Heartbeats {
         return counts;
     }
 
-    /**
-     * Checks the lease before it processes the datagram: after a pause, the member must be fenced before anything else.
-     *
-     * @param answer receives the sealed answer, if there is one
-     */
+    /** @param answer receives the sealed answer, if there is one */
     Fate receive(Datagram received, Datagram answer, ReturnPath from) {
-        board.fenceIfOver();
-        Fate fate = take(received, answer, from);
+        Fate fate = board.apply(agent -> take(agent, received, answer, from));
         counts.add(fate);
-        if (fate == Fate.UNKNOWN_KEY && mayAskForKey()) {
-            keyWanted.run();
-        }
         return fate;
     }
 
-    private synchronized Fate take(Datagram received, Datagram answer, ReturnPath from) {
+    private Fate take(AgentState agent, Datagram received, Datagram answer, ReturnPath from) {
         if (!received.isWellFormed()) {
             return Fate.MALFORMED;
         }
@@ -131,22 +121,23 @@ public final class MemberAnswers implements Heartbeats {
         }
         HeartbeatKey key = keys.find(received.keyId());
         if (key == null) {
+            askForKey(agent);
             return Fate.UNKNOWN_KEY;
         }
         if (!seal.isAuthentic(received, key)) {
             return Fate.FORGED;
         }
         return switch (received.type()) {
-            case PING -> acknowledge(received, answer, key, from);
+            case PING -> acknowledge(agent, received, answer, key, from);
             case PROBE ->
                 answer(received, answer, key, heartbeat.seat(received.seat()).probed(received.incarnation()));
             case CONFIRMATION ->
-                confirm(received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
+                confirm(agent, received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
             case ACK, PROBE_ANSWER -> Fate.STRANGE;
         };
     }
 
-    private Fate acknowledge(Datagram ping, Datagram answer, HeartbeatKey key, ReturnPath from) {
+    private Fate acknowledge(AgentState agent, Datagram ping, Datagram answer, HeartbeatKey key, ReturnPath from) {
         long nowNanos = clock.nanos();
         long repeatAfterNanos = TimeUnit.MILLISECONDS.toNanos(ping.millis());
         long number = heartbeat
@@ -157,13 +148,17 @@ public final class MemberAnswers implements Heartbeats {
             LastAck last = lastAcks.get(ping.seat());
             last.datagram.beAgain(answer, number, nowNanos);
             last.path = from;
-            board.heardOf(ping.incarnation(), ping.view(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
+            agent.heardOf(ping.incarnation(), ping.view(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
         }
         return fate;
     }
 
     /** The time until an ack must be repeated; 0 or less if it is due, and {@link Long#MAX_VALUE} if there is none. */
-    synchronized long nanosToRepeat() {
+    long nanosToRepeat() {
+        return board.apply(_ -> earliestRepeat());
+    }
+
+    private long earliestRepeat() {
         long nanos = Long.MAX_VALUE;
         for (int seat = 0; seat < lastAcks.size(); seat++) {
             if (heartbeat.seat(seat).awaitsConfirmation()) {
@@ -175,11 +170,10 @@ public final class MemberAnswers implements Heartbeats {
 
     /** If an ack must be repeated, writes it to {@code ack}, sealed, and returns its path; otherwise returns null. */
     @Nullable ReturnPath repeat(Datagram ack) {
-        board.fenceIfOver();
-        return repeatIfDue(ack);
+        return board.apply(_ -> Optional.ofNullable(repeatIfDue(ack))).orElse(null);
     }
 
-    private synchronized @Nullable ReturnPath repeatIfDue(Datagram ack) {
+    private @Nullable ReturnPath repeatIfDue(Datagram ack) {
         for (int seat = 0; seat < lastAcks.size(); seat++) {
             LastAck last = lastAcks.get(seat);
             HeartbeatKey key = keys.find(last.datagram.keyId());
@@ -202,7 +196,7 @@ public final class MemberAnswers implements Heartbeats {
         return Fate.ANSWERED;
     }
 
-    private Fate confirm(Datagram confirmation, DatagramPath path) {
+    private Fate confirm(AgentState agent, Datagram confirmation, DatagramPath path) {
         long nowNanos = clock.nanos();
         boolean counted = heartbeat
                 .seat(confirmation.seat())
@@ -216,24 +210,23 @@ public final class MemberAnswers implements Heartbeats {
         if (!counted) {
             return Fate.STALE;
         }
-        board.heardOf(confirmation.incarnation(), confirmation.view(), 0);
-        board.application()
+        agent.heardOf(confirmation.incarnation(), confirmation.view(), 0);
+        agent.application()
                 .granted(
                         TimeUnit.MILLISECONDS.toNanos(confirmation.millis()),
                         confirmation.seat() != SeatHeartbeats.ONLY_SEAT);
         if (heartbeat.isValid(nowNanos)) {
-            board.confirmed(heartbeat.incarnation(), nowNanos + heartbeat.leftNanos(nowNanos), path);
+            agent.confirmed(heartbeat.incarnation(), nowNanos + heartbeat.leftNanos(nowNanos), path);
         }
         return Fate.CONFIRMED;
     }
 
-    private synchronized boolean mayAskForKey() {
+    private void askForKey(AgentState agent) {
         long nowNanos = clock.nanos();
-        if (keyAsked && nowNanos - keyAskedNanos < KEY_PAUSE_NANOS) {
-            return false;
+        if (!keyAsked || nowNanos - keyAskedNanos >= KEY_PAUSE_NANOS) {
+            keyAsked = true;
+            keyAskedNanos = nowNanos;
+            agent.life().askForKey();
         }
-        keyAsked = true;
-        keyAskedNanos = nowNanos;
-        return true;
     }
 }

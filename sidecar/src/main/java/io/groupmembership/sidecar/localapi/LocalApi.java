@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
@@ -130,7 +131,7 @@ public final class LocalApi implements Closeable {
         forward(amend, answer, call -> {
             // the stream may be slower than the answer, after which the application must not be told that it leads
             if (call.status() == 200 && value.equals("true")) {
-                board.stepDown();
+                board.tell(AgentState::stepDown);
             }
             answer.pass(call, "application/json");
         });

@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.member.MemberState;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -77,13 +77,13 @@ public final class ProbeApi implements Closeable {
         } else if (request.path().equals("/serving")) {
             hint(
                     answer,
-                    board.application().serves(),
+                    board.apply(agent -> agent.application().serves()),
                     "serving",
                     "the member is drained, or its application is not ready");
         } else {
             hint(
                     answer,
-                    board.application().servesAsLeader(),
+                    board.apply(agent -> agent.application().servesAsLeader()),
                     "leading",
                     "the member does not lead, or its application is not ready");
         }

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -7,9 +9,9 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.MemberState;
-import io.groupmembership.sidecar.member.Readers;
-import io.groupmembership.sidecar.member.Self;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,9 +27,6 @@ final class SelfApi {
     static final int MAX_WAITING = 32;
 
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
-    /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
-
     private final StatusBoard board;
     private final GroupPath path;
     private final Semaphore waiting = new Semaphore(MAX_WAITING);
@@ -49,7 +48,7 @@ final class SelfApi {
                 boolean isLauncher = query.has("launcher");
                 hold(query.reader(), started, answer, reader -> stream(reader, isLauncher, answer));
             } else {
-                send(board.readers().open(Promises.UNNAMED, started).answer().orElseThrow(), answer);
+                send(board.apply(agent -> agent.readers().open(Promises.UNNAMED, started).answer()).orElseThrow(), answer);
             }
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
@@ -63,7 +62,9 @@ final class SelfApi {
     void acknowledge(String text, HttpAnswer answer) throws IOException {
         SelfQuery query = new SelfQuery(text);
         try {
-            if (board.readers().acknowledge(query.requiredReader(), query.receipt())) {
+            String reader = query.requiredReader();
+            long receipt = query.receipt();
+            if (board.apply(agent -> agent.readers().acknowledge(reader, receipt))) {
                 answer.send(200, "application/json", "{}");
             } else {
                 answer.refuse(
@@ -82,7 +83,8 @@ final class SelfApi {
 
     void resign(String text, HttpAnswer answer) throws IOException {
         try {
-            board.application().resign(new SelfQuery(text).resignedToken());
+            long token = new SelfQuery(text).resignedToken();
+            board.tell(agent -> agent.application().resign(token, Duration.ZERO));
             answer.send(200, "application/json", "{}");
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
@@ -91,7 +93,8 @@ final class SelfApi {
 
     void close(String text, HttpAnswer answer) throws IOException {
         try {
-            board.readers().close(new SelfQuery(text).requiredReader());
+            String reader = new SelfQuery(text).requiredReader();
+            board.tell(agent -> agent.readers().close(reader));
             answer.send(200, "application/json", "{}");
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
@@ -116,103 +119,68 @@ final class SelfApi {
                             "at most " + MAX_WAITING + " clients can watch or wait at a time");
             return;
         }
-        Readers.Reader reader = board.readers().open(name, started);
+        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, started));
+        Runnable disconnected = () -> board.tell(_ -> reader.disconnected());
         try {
-            answer.whenDisconnected(reader::disconnected);
+            answer.whenDisconnected(disconnected);
             held.serve(reader);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            reader.disconnected();
+            disconnected.run();
             waiting.release();
         }
     }
 
     private void await(Readers.Reader reader, String goal, Duration timeout, HttpAnswer answer)
             throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + timeout.toNanos();
-        if (goal.equals("leader") && !board.isLeased()) {
+        if (goal.equals("leader") && !board.settings().isLeased()) {
             answer.refuse(409, "no-lease", "only a member with a lease can know that it leads: use --heartbeat udp");
             return;
         }
-        while (true) {
-            long version = board.version();
-            Optional<Readers.Answer> told = reader.answer();
-            if (told.isEmpty()) {
-                return;
-            }
-            Self self = told.get().self();
-            if (goal.equals("leader") ? self.leads() : self.state() == MemberState.MEMBER) {
-                send(told.get(), answer);
-                return;
-            }
-            long leftNanos = endNanos - System.nanoTime();
-            if (leftNanos <= 0 || self.state() == MemberState.LEFT) {
-                boolean member = self.state() == MemberState.MEMBER;
-                answer.refuse(
-                        503,
-                        member ? "not-leading" : "no-member",
-                        member
-                                ? "the member does not lead after " + timeout.toSeconds() + " s"
-                                : "the agent is not a member now, but "
-                                        + self.state().word());
-                return;
-            }
-            board.awaitNews(version, Math.min(leftNanos, ASK_AGAIN.toNanos()));
+        Predicate<Self> isReached = goal.equals("leader") ? Self::leads : self -> self.state() == MemberState.MEMBER;
+        Predicate<Self> isFinal = isReached.or(self -> self.state() == MemberState.LEFT);
+        Optional<Readers.Answer> told = await(reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
+                .or(() -> board.apply(_ -> reader.answer()));
+        if (told.isEmpty()) {
+            return;
+        }
+        Self self = told.get().self();
+        if (isReached.test(self)) {
+            send(told.get(), answer);
+        } else if (self.state() == MemberState.MEMBER) {
+            answer.refuse(503, "not-leading", "the member does not lead after " + timeout.toSeconds() + " s");
+        } else {
+            answer.refuse(503, "no-member", "the agent is not a member now, but " + self.state().word());
         }
     }
 
-    /** What makes an event: a change of anything else, such as the view, waits for the next one. */
-    private record News(
-            MemberState state,
-            long token,
-            boolean leads,
-            @Nullable Long endsNanos,
-            OptionalLong receipt,
-            StopTime stopTime) {
-        static News of(Readers.Answer told, StopTime stopTime) {
-            Self self = told.self();
-            return new News(self.state(), self.token(), self.leads(), self.leaseEndsNanos(), told.receipt(), stopTime);
-        }
+    /** Empty after the time limit, or once the reader has ended. */
+    private Optional<Readers.Answer> await(Readers.Reader reader, Supplier<Optional<Readers.Answer>> due, Duration limit)
+            throws InterruptedException {
+        return board.await(_ -> Optional.of(due.get()).filter(told -> told.isPresent() || reader.hasEnded()), limit)
+                .flatMap(told -> told);
     }
 
     private void stream(Readers.Reader reader, boolean isLauncher, HttpAnswer answer)
             throws IOException, InterruptedException {
         answer.with("Cache-Control", "no-store").begin(200, "text/event-stream");
-        LauncherGrace grace = new LauncherGrace(board, reader);
-        News last = null;
-        long sentNanos = System.nanoTime();
         while (true) {
-            long version = board.version();
-            Optional<Readers.Answer> told = reader.answer();
-            OptionalLong graceEnds = isLauncher && told.isPresent()
-                    ? grace.killAtNanos(told.get().self())
-                    : OptionalLong.empty();
-            if (graceEnds.isPresent()) {
-                // the longer promise has another receipt
-                told = reader.answer();
-            }
-            if (told.isEmpty()) {
+            Optional<Readers.Answer> told = await(reader, () -> reader.news(isLauncher), KEEP_ALIVE);
+            if (told.isEmpty() && board.apply(_ -> reader.hasEnded())) {
                 return;
             }
-            News news = News.of(told.get(), board.application().stopTime());
-            if (!news.equals(last) || System.nanoTime() - sentNanos >= KEEP_ALIVE.toNanos()) {
-                String event =
-                        news.equals(last) ? ": keepalive" : "event: self\ndata: " + json(told.get(), true, graceEnds);
-                byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
-                answer.chunk(bytes, bytes.length);
-                last = news;
-                sentNanos = System.nanoTime();
-            }
-            board.awaitNews(version, (news.token() == 0 ? ASK_AGAIN : KEEP_ALIVE).toNanos());
+            String event = told.map(news -> "event: self\ndata: " + json(news, true)).orElse(": keepalive");
+            byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
+            answer.chunk(bytes, bytes.length);
         }
     }
 
     private void send(Readers.Answer told, HttpAnswer answer) throws IOException {
-        answer.send(200, "application/json", json(told, false, OptionalLong.empty()));
+        answer.send(200, "application/json", json(told, false));
     }
 
-    private String json(Readers.Answer told, boolean isEvent, OptionalLong graceEnds) {
+    private String json(Readers.Answer told, boolean isEvent) {
         Self self = told.self();
         boolean admitted = self.incarnation() > 0;
         return ClusterJson.object(json -> {
@@ -236,22 +204,23 @@ final class SelfApi {
                 json.writeStringField(
                         "acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
-            if (isEvent && board.application().runsOnlyOnLeader()) {
-                writeDeadline(json, self.leads() ? self.leaseEndsNanos() : null, graceEnds);
+            if (isEvent && board.settings().whileLeader().isPresent()) {
+                writeDeadline(json, told);
             }
         });
     }
 
     /** For the launcher in a pod, which stops the command. */
-    private void writeDeadline(JsonGenerator json, @Nullable Long endsNanos, OptionalLong graceEnds)
-            throws IOException {
-        StopTime time = board.application().stopTime();
+    private void writeDeadline(JsonGenerator json, Readers.Answer told) throws IOException {
+        StopTime time = told.stopTime();
+        Long endsNanos = told.self().leads() ? told.self().leaseEndsNanos() : null;
+        OptionalLong graceEnds = told.graceEndsNanos();
         writeNumber(json, "terminateAtBoottimeNanos", endsNanos == null ? null : time.terminateAt(endsNanos));
         Long ofGrace = graceEnds.isPresent() ? graceEnds.getAsLong() : null;
         writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? ofGrace : Long.valueOf(time.killAt(endsNanos)));
         json.writeNumberField(
-                "stopSignal", board.application().stopMethod().signal().number());
-        json.writeBooleanField("stopFirst", board.application().stopMethod().onlyFirst());
+                "stopSignal", board.settings().stop().signal().number());
+        json.writeBooleanField("stopFirst", board.settings().stop().onlyFirst());
     }
 
     private static void writeNumber(JsonGenerator json, String field, @Nullable Long number) throws IOException {

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
-import io.groupmembership.sidecar.member.OwnShards;
+import io.groupmembership.sidecar.rules.OwnShards;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.IOException;
 import java.util.List;
@@ -32,12 +32,13 @@ final class ShardsApi {
                         .refuse(405, "method-not-allowed", "this path supports POST, DELETE");
             } else if (request.ofPage()) {
                 answer.refuse(403, "forbidden", "web pages may not take shards");
-            } else if (!board.isLeased()) {
+            } else if (!board.settings().isLeased()) {
                 answer.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
             } else if (!query.has("reader")) {
                 answer.refuse(400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
             } else if (request.method().equals("DELETE")) {
-                board.shards().leave(query.reader());
+                String reader = query.reader();
+                board.tell(agent -> agent.shards().leave(reader));
                 answer.send(200, "application/json", "{}");
             } else {
                 poll(query, answer);
@@ -59,9 +60,9 @@ final class ShardsApi {
             return;
         }
         try {
-            OwnShards.Poll poll = board.shards().new Poll();
-            answer.whenDisconnected(poll::disconnected);
-            answer.send(200, "application/json", json(poll.await(reader, capacity, after, done, started)));
+            OwnShards.Poll poll = board.apply(agent -> agent.shards().ask(reader, capacity, after, done, started));
+            answer.whenDisconnected(() -> board.tell(_ -> poll.disconnected()));
+            answer.send(200, "application/json", json(board.await(_ -> poll.answer())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -75,7 +76,7 @@ final class ShardsApi {
             json.writeStringField("version", Long.toString(told.version()));
             json.writeNumberField("count", told.count());
             json.writeNumberField(
-                    "leaseRemainingMillis", Math.max(0, told.untilNanos() - board.nanos()) / NANOS_OF_MILLI);
+                    "leaseRemainingMillis", Math.max(0, told.untilNanos() - board.now().atNanos()) / NANOS_OF_MILLI);
             json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
             json.writeStringField("clock", BootClock.system().source().word());
             ShardJson.write(json, "shards", told.shards());

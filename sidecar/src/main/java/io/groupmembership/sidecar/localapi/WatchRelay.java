@@ -1,7 +1,9 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.rules.AgentState;
+import java.util.Optional;
 import io.groupmembership.sidecar.cluster.ClusterJson;
-import io.groupmembership.sidecar.member.MemberState;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,8 +20,6 @@ import java.util.Arrays;
  * that detects that the member is fenced must not wait for a watcher that has stopped reading.
  */
 final class WatchRelay implements Closeable {
-    private static final Duration LOOK_AROUND = Duration.ofSeconds(10);
-
     private final HttpAnswer answer;
     private final StatusBoard board;
     private final Closeable source;
@@ -56,7 +56,9 @@ final class WatchRelay implements Closeable {
         long number = -1;
         try {
             while (!closed) {
-                for (StatusBoard.Change change : board.awaitChanges(number, LOOK_AROUND)) {
+                long after = number;
+                for (AgentState.Change change :
+                        board.await(agent -> Optional.of(agent.changesAfter(after)).filter(all -> !all.isEmpty()))) {
                     number = change.number();
                     if (change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED) {
                         tell(change);
@@ -75,7 +77,7 @@ final class WatchRelay implements Closeable {
         }
     }
 
-    private synchronized void tell(StatusBoard.Change change) throws IOException {
+    private synchronized void tell(AgentState.Change change) throws IOException {
         pending += "event: " + change.state().word() + "\ndata: "
                 + ClusterJson.object(json -> json.writeNumberField("incarnation", change.incarnation())) + "\n\n";
         if (newlines >= 2) {

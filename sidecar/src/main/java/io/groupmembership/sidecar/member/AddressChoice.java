@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.protocol.HostPort;
 import java.io.IOException;
 import java.util.List;
@@ -10,7 +11,7 @@ public interface AddressChoice {
      * @param remoteNodes the nodes that a node has named when it refused loopback; empty if none has
      * @throws IOException if there is no address now, but there may be one later
      */
-    JoinLoop.Addresses choose(List<HostPort> remoteNodes) throws IOException, Unusable;
+    Addresses choose(List<HostPort> remoteNodes) throws IOException, Unusable;
 
     /** The options allow no address that works. The message names the option. */
     final class Unusable extends Exception {

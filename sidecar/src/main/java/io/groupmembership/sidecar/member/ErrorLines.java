@@ -1,11 +1,14 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.cluster.HttpCall;
+import java.io.IOException;
+import io.groupmembership.sidecar.rules.Remarks;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Prints one line per error. Recurring errors are printed at most every ten seconds. */
-public final class ErrorLines {
-    static final String PREFIX = "gm join: ";
+public final class ErrorLines implements Remarks {
+    private static final String PREFIX = "gm join: ";
 
     private static final long QUIET_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -17,12 +20,12 @@ public final class ErrorLines {
         this.lines = lines;
     }
 
-    /** Prints an error that happens only once. */
+    @Override
     public synchronized void say(String text) {
         lines.accept(PREFIX + text);
     }
 
-    /** Prints an error that may recur while its cause lasts. */
+    @Override
     public synchronized void sayAtTimes(String text) {
         long now = System.nanoTime();
         if (!spoken || now - lastNanos >= QUIET_NANOS) {
@@ -30,6 +33,10 @@ public final class ErrorLines {
             lastNanos = now;
             say(text);
         }
+    }
+
+    static String describe(HttpCall call, IOException e) {
+        return call.node() + ": " + describe(e);
     }
 
     /** Describes an exception briefly, on one line. */

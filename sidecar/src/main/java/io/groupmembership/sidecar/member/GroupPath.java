@@ -1,5 +1,9 @@
 package io.groupmembership.sidecar.member;
 
+import java.util.function.Function;
+import io.groupmembership.sidecar.rules.Leaving;
+import java.util.List;
+import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.protocol.api.CommandResult;
 import java.util.Optional;
 import java.util.UUID;
@@ -27,27 +31,23 @@ public record GroupPath(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
     }
 
-    /** Older nodes ignore the result. */
-    String leave(long incarnation, Optional<CommandResult> command) {
-        return membership(incarnation)
-                + command.map(result -> "&exitCode=" + result.exitCode() + "&ranMillis=" + result.ranMillis())
-                        .orElse("");
-    }
-
     String shards(long incarnation) {
         return view() + "/members/" + memberId + "/shards?incarnation=" + incarnation;
     }
 
-    /**
-     * Older nodes ignore the parameters, and evict the member: that waits for its lease too.
-     *
-     * @param running whether a reader with a promise is still connected, whatever a kubelet may report
-     */
-    String revoke(long incarnation, boolean running) {
-        return view() + "/members/" + memberId + "?revoke=" + incarnation + (running ? "&running=true" : "");
-    }
-
-    String withdraw(UUID instance) {
-        return view() + "/members/" + memberId + "?instance=" + instance;
+    /** Older nodes ignore a command's result. They take a revocation for an eviction, which waits for the lease too. */
+    NodeRequest goodbye(Leaving.Request request) {
+        String member = view() + "/members/" + memberId;
+        long incarnation = request.self().incarnation();
+        Function<String, NodeRequest> delete = target -> NodeRequest.write("DELETE", target, request.key(), null);
+        return switch (request.kind()) {
+            case WITHDRAW -> delete.apply(member + "?instance=" + request.self().instance());
+            case LEAVE -> delete.apply(membership(incarnation) + request.command()
+                    .map(result -> "&exitCode=" + result.exitCode() + "&ranMillis=" + result.ranMillis())
+                    .orElse(""));
+            case REVOKE -> delete.apply(member + "?revoke=" + incarnation);
+            case REVOKE_RUNNING -> delete.apply(member + "?revoke=" + incarnation + "&running=true");
+            case DRAIN -> new NodeRequest("POST", membership(incarnation), List.of(), "{\"drained\":true}");
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.sidecar.rules.GroupEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupEventTest {
     private static GroupEvent read(String json) throws IOException {
-        return GroupEvent.read(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)), "a", 17);
+        return GroupEventJson.read(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)), "a", 17);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.heartbeat;
 
+import io.groupmembership.sidecar.member.TestSettings;
+import io.groupmembership.sidecar.member.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +10,7 @@ import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
-import io.groupmembership.sidecar.member.MemberState;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
 import java.io.ByteArrayOutputStream;
@@ -37,17 +39,16 @@ class HeartbeatResponderTest {
     private final ManualClock clock = new ManualClock();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final StatusBoard board =
-            StatusBoard.withLease("payments/a", new PrintStream(out, true, StandardCharsets.UTF_8)::println, clock);
-    private final AtomicInteger keysWanted = new AtomicInteger();
-    private final MemberAnswers answers = new MemberAnswers(HASH, clock, board, keysWanted::incrementAndGet);
+            new TestSettings().board(clock, new PrintStream(out, true, StandardCharsets.UTF_8)::println, _ -> {});
+    private final MemberAnswers answers = new MemberAnswers(HASH, clock, board);
     private HeartbeatResponder responder;
-    private LeaseTimer watch;
+    private Worker watch;
     private FakeMonitor monitor;
 
     @BeforeEach
     void open() throws IOException {
         responder = new HeartbeatResponder(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), answers);
-        watch = new LeaseTimer(board, clock);
+        watch = board.leaseTimer();
         monitor = new FakeMonitor(responder.address());
     }
 
@@ -60,7 +61,7 @@ class HeartbeatResponderTest {
 
     private void join(long incarnation) {
         StatusBoardAccess.member(board, incarnation, 3, "a");
-        answers.adopt(incarnation, Optional.of(FakeMonitor.KEY));
+        board.tell(_ -> answers.adopt(incarnation, Optional.of(FakeMonitor.KEY)));
     }
 
     private long count(Fate fate) {
@@ -188,7 +189,8 @@ class HeartbeatResponderTest {
         assertThat(lines())
                 .filteredOn(line -> !line.contains("leading"))
                 .containsExactly(
-                        "admitted payments/a incarnation 17 view 3 monitor node-1",
+                        "joining payments/a",
+"admitted payments/a incarnation 17 view 3 monitor node-1",
                         "member payments/a incarnation 17 view 3 monitor node-1",
                         "fenced payments/a incarnation 17",
                         "member payments/a incarnation 17 view 3 monitor node-1");
@@ -300,18 +302,19 @@ class HeartbeatResponderTest {
         monitor.use(FakeMonitor.key(2));
         monitor.ping(16);
         monitor.ping(17);
+        await().until(() -> StatusBoardAccess.repeatsJoin(board));
         monitor.ping(17);
         await().until(() -> count(Fate.UNKNOWN_KEY) == 2);
-        assertThat(keysWanted).hasValue(1);
+        assertThat(StatusBoardAccess.repeatsJoin(board)).isFalse();
         clock.advance(Duration.ofSeconds(5));
         monitor.ping(17);
-        await().until(() -> keysWanted.get() == 2);
+        await().until(() -> StatusBoardAccess.repeatsJoin(board));
 
-        answers.adopt(17, Optional.of(FakeMonitor.key(2)));
+        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.key(2))));
         assertThat(ackOf(17).keyId()).isEqualTo(2);
         monitor.use(FakeMonitor.KEY);
         assertThat(ackOf(17).keyId()).as("the one before serves too").isEqualTo(1);
-        answers.adopt(17, Optional.of(FakeMonitor.key(3)));
+        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.key(3))));
         monitor.ping(17);
         await().until(() -> count(Fate.UNKNOWN_KEY) == 4);
     }
@@ -324,13 +327,13 @@ class HeartbeatResponderTest {
         assertThat(count(Fate.ANSWERED)).isZero();
         join(17);
         assertThat(monitor.receive().incarnation()).isEqualTo(17);
-        answers.end();
+        board.tell(_ -> answers.end());
         monitor.ping(17);
         await().until(() -> count(Fate.STRANGE) == 3);
-        answers.adopt(17, Optional.of(FakeMonitor.KEY));
+        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.KEY)));
         monitor.ping(17);
         await().until(() -> count(Fate.STRANGE) == 4);
-        answers.adopt(18, Optional.of(FakeMonitor.KEY));
+        board.tell(_ -> answers.adopt(18, Optional.of(FakeMonitor.KEY)));
         assertThat(ackOf(18).sequence()).as("one counter for the whole process").isEqualTo(2);
     }
 }

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.heartbeat;
 
+import io.groupmembership.sidecar.member.TestSettings;
+import io.groupmembership.sidecar.member.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.clock.BootClock;
@@ -13,26 +15,23 @@ import org.junit.jupiter.api.Test;
 /** By the real clock. */
 class LeaseTimerTest {
     private final BootClock clock = BootClock.system();
-    private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, clock);
     private final CompletableFuture<Long> fencedNanos = new CompletableFuture<>();
+    private final StatusBoard board = new TestSettings().board(clock, this::take, _ -> {});
+
+    private void take(String line) {
+        if (line.startsWith("fenced")) {
+            fencedNanos.complete(clock.nanos());
+        }
+    }
 
     @Test
     void theEndOfAnExtendedLeaseIsNoticedAtOnceAndNotBefore() throws Exception {
-        board.tells(new StatusBoard.Listener() {
-            @Override
-            public void believes(long incarnation) {}
-
-            @Override
-            public void fenced(long incarnation) {
-                fencedNanos.complete(clock.nanos());
-            }
-        });
-        try (LeaseTimer _ = new LeaseTimer(board, clock)) {
+        try (Worker _ = board.leaseTimer()) {
             StatusBoardAccess.member(board, 17, 3, "a");
             long firstEnd = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(200);
             long end = firstEnd + TimeUnit.MILLISECONDS.toNanos(200);
-            board.confirmed(17, firstEnd, DatagramPath.UDP);
-            board.confirmed(17, end, DatagramPath.UDP);
+            StatusBoardAccess.confirmed(board, 17, firstEnd, DatagramPath.UDP);
+            StatusBoardAccess.confirmed(board, 17, end, DatagramPath.UDP);
             long lateNanos = fencedNanos.get(10, TimeUnit.SECONDS) - end;
             assertThat(lateNanos).isBetween(0L, TimeUnit.SECONDS.toNanos(1));
         }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.heartbeat;
 
+import io.groupmembership.sidecar.member.TestSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,7 @@ import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
 import io.groupmembership.sidecar.localapi.ProbeApi;
-import io.groupmembership.sidecar.member.MemberState;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
 import java.io.IOException;
@@ -41,8 +42,8 @@ class TcpPortTest {
     private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private final ManualClock clock = new ManualClock();
-    private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, clock);
-    private final MemberAnswers answers = new MemberAnswers(FakeMonitor.HASH, clock, board, () -> {});
+    private final StatusBoard board = new TestSettings().board(clock);
+    private final MemberAnswers answers = new MemberAnswers(FakeMonitor.HASH, clock, board);
     private final DatagramSeal seal = new DatagramSeal();
     private final List<Socket> open = new ArrayList<>();
     private HeartbeatResponder responder;
@@ -52,7 +53,7 @@ class TcpPortTest {
     void open() throws IOException {
         responder = new HeartbeatResponder(ANY, answers, head -> ProbeApi.answer(head, board));
         StatusBoardAccess.member(board, 17, 3, "a");
-        answers.adopt(17, Optional.of(FakeMonitor.KEY));
+        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.KEY)));
     }
 
     @AfterEach

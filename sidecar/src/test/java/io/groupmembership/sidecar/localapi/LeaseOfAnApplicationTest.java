@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.member.TestSettings;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +35,10 @@ import org.junit.jupiter.api.condition.OS;
 /** What an application believes, beside a real local API and by the real clock. */
 @EnabledOnOs(OS.LINUX)
 class LeaseOfAnApplicationTest {
-    private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, BootClock.system());
+    /** Whether the agent's time is before the start of this process. */
+    private volatile boolean isEarly;
+
+    private final StatusBoard board = new TestSettings().board(() -> isEarly ? 1 : BootClock.system().nanos());
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private LocalApi api;
@@ -62,7 +67,7 @@ class LeaseOfAnApplicationTest {
     }
 
     private void confirm(Duration term) {
-        board.confirmed(17, BootClock.system().nanos() + term.toNanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(board, 17, BootClock.system().nanos() + term.toNanos(), DatagramPath.UDP);
     }
 
     @Test
@@ -85,18 +90,20 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void theLeaseOfTheRunBeforeIsNotLentToThisOne() {
-        AtomicInteger asked = new AtomicInteger();
-        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
+        TestSettings.of(board).isPod = true;
+        isEarly = true;
         StatusBoardAccess.member(board, 17, 3, "a");
-        StatusBoardAccess.lentSince(board, 1);
+        isEarly = false;
+        UUID instance = board.now().instance();
         confirm(Duration.ofSeconds(60));
-        await().until(() -> asked.get() >= 2);
+        await().until(() -> !board.now().instance().equals(instance));
         assertThat(lease.isValid()).isFalse();
 
-        StatusBoardAccess.lentSince(board, BootClock.system().nanos());
+        StatusBoardAccess.member(board, 18, 5, "a");
+        StatusBoardAccess.confirmed(board, 18, board.now().atNanos() + Duration.ofMinutes(1).toNanos(), DatagramPath.UDP);
 
         await().until(lease::isValid);
-        assertThat(lease.incarnation()).contains(17L);
+        assertThat(lease.incarnation()).contains(18L);
     }
 
     @Test

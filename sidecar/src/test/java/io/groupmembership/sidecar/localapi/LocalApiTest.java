@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.member.TestSettings;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LocalApiTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private final ManualClock clock = new ManualClock();
-    private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, clock);
+    private final StatusBoard board = new TestSettings().board(clock);
     private FakeNode node;
     private LocalApi api;
 
@@ -74,7 +76,7 @@ class LocalApiTest {
     }
 
     private void confirm(Duration lease) {
-        board.confirmed(17, clock.nanos() + lease.toNanos(), DatagramPath.TCP);
+        StatusBoardAccess.confirmed(board, 17, clock.nanos() + lease.toNanos(), DatagramPath.TCP);
     }
 
     private static String selfJson(StatusBoard board, String state, String lease) {
@@ -230,18 +232,18 @@ class LocalApiTest {
     void aProcessMaySayWhenItWasStarted() throws IOException {
         StatusBoardAccess.member(board, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
-        AtomicInteger asked = new AtomicInteger();
+        UUID instance = board.now().instance();
         assertThat(get("/v1/self?started=1", 200)).contains("\"incarnation\":17");
         long now = BootClock.system().nanos();
         assertThat(get("/v1/self?started=" + now, 200))
                 .as("an agent that has started the application itself")
                 .contains("\"incarnation\":17");
 
-        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
-        assertThat(get("/v1/self?x=1&started=" + now, 200)).contains("\"state\":\"joining\"", "\"incarnation\":null");
-        assertThat(asked).hasValue(1);
-        get("/v1/self?started=" + (now + Duration.ofHours(1).toNanos()), 400);
+        TestSettings.of(board).isPod = true;
         assertThat(get("/v1/self?started=soon", 200)).contains("\"incarnation\":17");
+        assertThat(get("/v1/self?x=1&started=" + now, 200)).contains("\"state\":\"joining\"", "\"incarnation\":null");
+        assertThat(board.now().instance()).isNotEqualTo(instance);
+        get("/v1/self?started=" + (now + Duration.ofHours(1).toNanos()), 400);
     }
 
     @Test
@@ -327,13 +329,13 @@ class LocalApiTest {
         try (HttpCall call = open(NodeRequest.watch("/v1/watch", null))) {
             assertThat(readUntil(call, "17}\n\n")).contains("event: member\ndata: {\"incarnation\":17}\n\n");
             clock.advance(Duration.ofSeconds(12));
-            board.fenceIfOver();
+            board.tell(_ -> {});
             assertThat(readUntil(call, "17}\n\n"))
                     .endsWith("\n\nevent: fenced\ndata: {\"incarnation\":17}\n\n".substring(2))
                     .doesNotContain("id:");
             confirm(Duration.ofSeconds(12));
             clock.advance(Duration.ofSeconds(12));
-            board.fenceIfOver();
+            board.tell(_ -> {});
             assertThat(readUntil(call, "event: fenced\n")).contains("event: member\ndata: {\"incarnation\":17}\n\n");
             node.event("view", 5, "{}");
             assertThat(readUntil(call, "data: {}\n\n")).contains("event: view\nid: 5\n");
@@ -350,7 +352,7 @@ class LocalApiTest {
             node.raw("event: view\ndata: {\"a\":\n");
             readUntil(call, "{\"a\":\n");
             clock.advance(Duration.ofSeconds(12));
-            board.fenceIfOver();
+            board.tell(_ -> {});
             node.raw("data: 1}\n\n");
             assertThat(readUntil(call, "17}\n\n"))
                     .isEqualTo("data: 1}\n\nevent: fenced\ndata: {\"incarnation\":17}\n\n");

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.member.TestSettings;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -57,7 +58,7 @@ class PassThroughTest {
     private LocalApi agent(boolean passesThrough, HostPort... nodes) throws IOException {
         LocalApi agent = new LocalApi(
                 new InetSocketAddress(LOOPBACK, 0),
-                StatusBoard.withLease("payments/a", _ -> {}, new ManualClock()),
+                new TestSettings().board(new ManualClock()),
                 new GroupPath("shop", "payments", "a"),
                 new NodeList(List.of(nodes), new Random(1)),
                 passesThrough);

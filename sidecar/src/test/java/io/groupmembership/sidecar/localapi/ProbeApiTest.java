@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.sidecar.member.TestSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.HostPort;
@@ -23,7 +25,7 @@ class ProbeApiTest {
 
     @Test
     void itServesOnlyLivenessAndReadiness() throws IOException {
-        StatusBoard board = StatusBoard.withoutLease("payments/a", _ -> {});
+        StatusBoard board = TestSettings.withoutLease().board(BootClock.system());
         try (ProbeApi api = new ProbeApi(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), board)) {
             assertThat(status(api, "/healthz")).isEqualTo(200);
             assertThat(status(api, "/readyz")).isEqualTo(503);
@@ -36,9 +38,9 @@ class ProbeApiTest {
 
     @Test
     void aBalancersPollsMakeNoPromiseAndHeadGetsNoBody() {
-        StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, () -> 0);
+        StatusBoard board = new TestSettings().board(() -> 0);
         StatusBoardAccess.member(board, 17, 3, "a");
-        board.confirmed(17, LIMIT.toNanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(board, 17, LIMIT.toNanos(), DatagramPath.UDP);
         assertThat(answer("GET /leader", board)).startsWith("HTTP/1.1 200").endsWith("leading\n");
         assertThat(answer("HEAD /serving", board)).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
 

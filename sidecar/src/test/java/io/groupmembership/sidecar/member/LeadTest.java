@@ -1,5 +1,13 @@
 package io.groupmembership.sidecar.member;
 
+import org.junit.jupiter.api.TestInfo;
+import io.groupmembership.sidecar.rules.Commands;
+import io.groupmembership.sidecar.rules.Errand;
+import java.util.concurrent.FutureTask;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,41 +41,33 @@ import org.junit.jupiter.api.Test;
 /** What an agent that leads with token 17 asks of a scripted node. */
 @Tag("slow")
 class LeadTest {
+    private static final String WITH_COMMAND = "with-command";
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final String GIVE_UP = "{\"lead\":false,\"token\":17}";
 
-    private final StatusBoard board = StatusBoard.withLease("payments/a", _ -> {}, BootClock.system());
-    private final StopRequest stop = new StopRequest();
     private final List<String> said = new CopyOnWriteArrayList<>();
+    private StatusBoard board;
     private FakeNode node;
-    private Membership membership;
-    private CompletableFuture<Membership.Ending> ending;
+    private final TestSettings settings = new TestSettings();
+    private FutureTask<Errand.End> ending;
 
     @BeforeEach
-    void join() throws IOException {
+    void join(TestInfo test) throws IOException {
+        settings.hasCommand = test.getTags().contains(WITH_COMMAND);
+        board = settings.board(BootClock.system(), _ -> {}, said::add);
         node = new FakeNode().onJoinAdmit(17, 3);
         NodeList nodes = new NodeList(List.of(node.address()), new Random(1));
         GroupPath path = new GroupPath("default", "payments", "a");
-        ErrorLines errors = new ErrorLines(said::add);
-        JoinLoop.Addresses place = new JoinLoop.Addresses("10.0.0.1:7000", "udp", "10.0.0.1:7118");
-        JoinLoop joinLoop = new JoinLoop(
-                nodes,
-                path,
-                _ -> place,
-                new JoinLoop.Manner(Role.UNCHECKED, false, true, Optional.of(Duration.ZERO)),
-                Map.of(),
-                stop,
-                errors,
-                new Random(2));
-        membership =
-                new Membership(nodes, path, joinLoop, board, stop, errors, new Random(3), new Heartbeats() {}, false);
-        ending = CompletableFuture.supplyAsync(membership::live, Thread.ofVirtual()::start);
+        Membership membership =
+                new Membership(nodes, path, board, Map.of(), _ -> StatusBoardAccess.ADDRESSES, new Heartbeats() {});
+        ending = new FutureTask<>(membership::live);
+        Thread.ofVirtual().start(ending);
         await().until(() -> node.watchesSeen().size() == 1);
     }
 
     @AfterEach
     void close() {
-        stop.request(Duration.ZERO);
+        stop(Duration.ZERO);
         node.close();
     }
 
@@ -81,19 +81,33 @@ class LeadTest {
     }
 
     private void confirm(Duration lease) {
-        board.confirmed(17, board.nanos() + lease.toNanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(board, 17, board.now().atNanos() + lease.toNanos(), DatagramPath.UDP);
     }
 
     /** A reader that has been told that the member leads. */
     private Readers.Reader promised(String name) {
-        Readers.Reader reader = board.readers().open(name, OptionalLong.empty());
-        assertThat(reader.answer().orElseThrow().self().leads()).isTrue();
+        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, OptionalLong.empty()));
+        assertThat(answer(reader).self().leads()).isTrue();
         return reader;
     }
 
+    private Readers.Answer answer(Readers.Reader reader) {
+        return board.apply(_ -> reader.answer()).orElseThrow();
+    }
+
     private void acknowledge(Readers.Reader reader) {
-        board.readers()
-                .acknowledge("app", reader.answer().orElseThrow().receipt().orElseThrow());
+        long receipt = answer(reader).receipt().orElseThrow();
+        board.tell(agent -> agent.readers().acknowledge("app", receipt));
+    }
+
+    private void commandEnds() {
+        board.tell(agent -> ((Commands.Order.Start) agent.commands().next().orElseThrow())
+                .run()
+                .reported(Run.Status.RUNNING.ended(0, Optional.empty())));
+    }
+
+    private void stop(Duration limit) {
+        board.tell(agent -> agent.life().stop(limit));
     }
 
     private void drained(long view, boolean drained) {
@@ -108,7 +122,7 @@ class LeadTest {
     }
 
     private List<String> goodbyes() throws Exception {
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
         ending.get(10, TimeUnit.SECONDS);
         return node.seen("DELETE").stream()
                 .map(seen -> seen.path().substring(seen.path().indexOf('?')))
@@ -118,14 +132,14 @@ class LeadTest {
     @Test
     void changesOfADrainedLeaderDoNotPostponeTheHandover() {
         lead(Duration.ofSeconds(3));
-        long promisedUntil = board.nanos() + Duration.ofSeconds(2).toNanos();
+        long promisedUntil = board.now().atNanos() + Duration.ofSeconds(2).toNanos();
         promised(Promises.UNNAMED);
         drained(4, true);
         confirm(LONG);
         drained(5, true);
 
         await().until(() -> amendments().contains(GIVE_UP));
-        assertThat(board.nanos()).isGreaterThan(promisedUntil);
+        assertThat(board.now().atNanos()).isGreaterThan(promisedUntil);
     }
 
     @Test
@@ -134,7 +148,7 @@ class LeadTest {
         Readers.Reader reader = promised("app");
         drained(4, true);
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9, FakeMonitor.key(2))));
-        membership.askForKey();
+        board.tell(agent -> agent.life().askForKey());
         await().until(() -> node.watchesSeen().size() == 2);
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
         assertThat(amendments()).isEmpty();
@@ -164,7 +178,7 @@ class LeadTest {
     @Test
     void aMemberFollowsItsGroupWhileNoNodeCanDecideOnItsRepeatedJoin() {
         node.onJoin(Answer.of(503, "{}"));
-        membership.askForKey();
+        board.tell(agent -> agent.life().askForKey());
 
         await().until(() -> node.watchesSeen().size() == 2);
         lead(LONG);
@@ -179,7 +193,7 @@ class LeadTest {
         drained(5, false);
         assertThat(board.now().leads()).isFalse();
 
-        board.readers().close("app");
+        board.tell(agent -> agent.readers().close("app"));
 
         await().until(() -> amendments().contains(GIVE_UP));
     }
@@ -216,20 +230,23 @@ class LeadTest {
     }
 
     @Test
+    @Tag(WITH_COMMAND)
     void theEndOfTheCommandEndsItsPromises() throws Exception {
         lead(LONG);
         promised(Promises.UNNAMED);
-        promised("app").disconnected();
-        stop.knowsApplication(() -> true);
+        Readers.Reader gone = promised("app");
+        board.tell(_ -> gone.disconnected());
+        commandEnds();
 
         assertThat(goodbyes()).containsExactly("?incarnation=17");
     }
 
     @Test
+    @Tag(WITH_COMMAND)
     void aConnectedReaderKeepsItsPromiseAfterTheCommand() throws Exception {
         lead(LONG);
         promised("other");
-        stop.knowsApplication(() -> true);
+        commandEnds();
 
         assertThat(goodbyes()).containsExactly("?revoke=17&running=true");
     }
@@ -238,8 +255,8 @@ class LeadTest {
     void aReaderThatAcknowledgesLetsTheLeaderLeave() throws Exception {
         lead(LONG);
         Readers.Reader reader = promised("app");
-        stop.request(Duration.ofSeconds(5));
-        await().until(() -> reader.answer().orElseThrow().receipt().isPresent());
+        stop(Duration.ofSeconds(5));
+        await().until(() -> answer(reader).receipt().isPresent());
 
         acknowledge(reader);
 
@@ -251,7 +268,7 @@ class LeadTest {
         lead(LONG);
         node.raw(": the last sign of life\n\n");
 
-        board.heardOf(17, 4, Duration.ofMillis(100).toNanos());
+        board.tell(agent -> agent.heardOf(17, 4, Duration.ofMillis(100).toNanos()));
 
         await().until(() -> node.watchesSeen().size() >= 2);
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("3");
@@ -270,7 +287,7 @@ class LeadTest {
         lead(LONG);
         node.onJoinAdmit((1L << 40) + 18, (1L << 40) + 2);
 
-        board.heardOf(17, (1L << 40) + 1, 0);
+        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0));
 
         await().until(() -> board.now().incarnation() == (1L << 40) + 18);
         assertThat(node.seen("POST")).extracting(Seen::body).hasSize(2).doesNotHaveDuplicates();
@@ -278,20 +295,16 @@ class LeadTest {
 
     @Test
     void aProcessOfKubectlExecGetsNoLeaseAndEndsNone() {
-        board.readers().whenLaterProcessAsks(new Readers.LaterProcess(membership::joinAnew, membership::askAboutRun));
+        settings.isPod = true;
         node.onJoin(Answer.of(200, FakeNode.joined(17, 3)));
         lead(LONG);
-        long later = board.nanos() + Duration.ofMillis(20).toNanos();
+        long later = board.now().atNanos() + Duration.ofMillis(20).toNanos();
 
-        Self told = board.readers()
-                .open(Promises.UNNAMED, OptionalLong.of(later))
-                .answer()
-                .orElseThrow()
-                .self();
+        Self told = StatusBoardAccess.toldTo(board, OptionalLong.of(later));
 
         assertThat(told.state()).isEqualTo(MemberState.JOINING);
         await().until(() -> node.seen("POST").size() == 2);
-        assertThat(node.seen("POST").getLast().body())
+        assertThat(node.seen("POST").getLast().body().replaceFirst("\"" + PodRun.ASKED + "\":\"\\d+\"", ""))
                 .as("the same join, so that the nodes check the pod")
                 .isEqualTo(node.seen("POST").getFirst().body());
         assertThat(board.now().leads()).isTrue();

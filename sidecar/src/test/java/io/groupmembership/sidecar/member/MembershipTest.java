@@ -1,5 +1,10 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,11 +43,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A membership against nodes that say what their script says, over real connections. */
 @Tag("slow")
 class MembershipTest {
+    private static final Errand.End LEFT = new Errand.End(ExitCode.LEFT, "");
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final StatusBoard board =
-            StatusBoard.withoutLease("payments/a", new PrintStream(out, true, StandardCharsets.UTF_8)::println);
-    private final StopRequest stop = new StopRequest();
+    private final TestSettings settings = TestSettings.withoutLease();
+    private final StatusBoard board = settings.board(
+            BootClock.system(),
+            new PrintStream(out, true, StandardCharsets.UTF_8)::println,
+            new PrintStream(err, true, StandardCharsets.UTF_8)::println);
     private final AtomicLong answeredFor = new AtomicLong();
     private final List<Integer> keyIds = new CopyOnWriteArrayList<>();
     private volatile Optional<String> silence = Optional.empty();
@@ -63,9 +72,8 @@ class MembershipTest {
             return silence;
         }
     };
-    private final CompletableFuture<Membership.Ending> ending = new CompletableFuture<>();
-    private Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
-    private AddressChoice choice = _ -> new JoinLoop.Addresses("10.0.0.1:7000", "udp", "10.0.0.1:7118");
+    private final CompletableFuture<Errand.End> ending = new CompletableFuture<>();
+    private AddressChoice choice = _ -> StatusBoardAccess.ADDRESSES;
     private FakeNode node;
 
     @BeforeEach
@@ -75,40 +83,33 @@ class MembershipTest {
 
     @AfterEach
     void close() {
-        stop.request(Duration.ZERO);
+        stop(Duration.ZERO);
         node.close();
     }
 
-    private Membership start(HostPort... addresses) {
-        return start(false, addresses);
-    }
-
-    private Membership start(boolean waitsWhenReplaced, HostPort... addresses) {
-        NodeList nodes = new NodeList(List.of(addresses), new Random(1));
-        GroupPath path = new GroupPath("default", "payments", "a");
-        ErrorLines errors = new ErrorLines(new PrintStream(err, true, StandardCharsets.UTF_8)::println);
-        JoinLoop joinLoop = new JoinLoop(
-                nodes,
-                path,
-                choice,
-                new JoinLoop.Manner(Role.UNCHECKED, false, true, replacesAfter),
-                Map.of("zone", "eu-1"),
-                stop,
-                errors,
-                new Random(2));
+    private void start(HostPort... addresses) {
+        settings.nodeCount = addresses.length;
         Membership membership = new Membership(
-                nodes, path, joinLoop, board, stop, errors, new Random(3), heartbeats, waitsWhenReplaced);
+                new NodeList(List.of(addresses), new Random(1)),
+                new GroupPath("default", "payments", "a"),
+                board,
+                Map.of("zone", "eu-1"),
+                choice,
+                heartbeats);
         Thread.ofVirtual().start(() -> {
             try {
                 ending.complete(membership.live());
-            } catch (RuntimeException e) {
+            } catch (InterruptedException | RuntimeException e) {
                 ending.completeExceptionally(e);
             }
         });
-        return membership;
     }
 
-    private Membership.Ending ending() throws Exception {
+    private void stop(Duration limit) {
+        board.tell(agent -> agent.life().stop(limit));
+    }
+
+    private Errand.End ending() throws Exception {
         return ending.get(10, TimeUnit.SECONDS);
     }
 
@@ -130,17 +131,11 @@ class MembershipTest {
 
     /** This board has no lease, without which the member never says that it leads. */
     private boolean wouldLead() {
-        synchronized (board) {
-            return board.candidacy().leads();
-        }
+        return board.apply(agent -> agent.candidacy().leads());
     }
 
     private Self toldTo(long startedNanos) {
-        return board.readers()
-                .open(Promises.UNNAMED, OptionalLong.of(startedNanos))
-                .answer()
-                .orElseThrow()
-                .self();
+        return StatusBoardAccess.toldTo(board, OptionalLong.of(startedNanos));
     }
 
     private void amended(long view, String leader, boolean drained, long leadOrder) {
@@ -152,7 +147,7 @@ class MembershipTest {
     @Test
     void theAddressIsChosenAgainUntilANodeMayKnowTheInstance() {
         AtomicLong choices = new AtomicLong();
-        choice = _ -> new JoinLoop.Addresses("10.0.0." + choices.incrementAndGet() + ":7000", "udp", "10.0.0.1:7118");
+        choice = _ -> new Addresses("10.0.0." + choices.incrementAndGet() + ":7000", "udp", "10.0.0.1:7118", false);
         node.onJoin(Answer.of(429, "{}")).onJoin(Answer.of(504, "{}")).onJoinAdmit(17, 3);
 
         start(node.address());
@@ -216,9 +211,9 @@ class MembershipTest {
         await().until(() -> board.now().view() == 4);
         assertThat(wouldLead()).isFalse();
 
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
 
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("POST")).singleElement().satisfies(join -> {
             assertThat(join.path()).isEqualTo("/v1/namespaces/default/groups/payments/members");
             assertThat(join.body())
@@ -244,12 +239,12 @@ class MembershipTest {
     @Test
     void aNewKeyIsAskedForByJoiningAgainAsTheSameInstance() {
         node.onJoinAdmit(17, 3);
-        Membership membership = start(node.address());
+        start(node.address());
         awaitMember(17);
         await().until(() -> node.watchesSeen().size() == 1);
         node.onJoin(Answer.of(200, FakeNode.joined(17, 3, FakeMonitor.key(2))));
 
-        membership.askForKey();
+        board.tell(agent -> agent.life().askForKey());
 
         await().until(() -> keyIds.equals(List.of(1, 2)));
         await().until(() -> node.watchesSeen().size() == 2);
@@ -276,9 +271,9 @@ class MembershipTest {
     @Test
     void aLaterRunOfTheApplicationGetsAnIncarnationOfItsOwn() {
         node.onJoinAdmit(17, 3);
-        Membership membership = start(node.address());
-        StatusBoardAccess.whenLaterRunAsks(board, membership::joinAnew);
+        start(node.address());
         awaitMember(17);
+        settings.isPod = true;
         await().until(() -> node.watchesSeen().size() == 1);
         long before = BootClock.system().nanos() - Duration.ofMinutes(1).toNanos();
         // an application has run for a moment before it asks
@@ -302,18 +297,17 @@ class MembershipTest {
     @Test
     void aKeyThatIsAskedForDoesNotLendTheIncarnationToALaterRun() {
         node.onJoinAdmit(17, 3);
-        Membership membership = start(node.address());
-        AtomicLong asked = new AtomicLong();
-        StatusBoardAccess.whenLaterRunAsks(board, asked::incrementAndGet);
+        start(node.address());
+        settings.isPod = true;
         awaitMember(17);
         await().until(() -> node.watchesSeen().size() == 1);
         long later = BootClock.system().nanos();
         node.onJoin(Answer.of(200, FakeNode.joined(17, 3, FakeMonitor.key(2))));
-        membership.askForKey();
+        board.tell(agent -> agent.life().askForKey());
         await().until(() -> keyIds.equals(List.of(1, 2)));
 
         assertThat(toldTo(later).incarnation()).isZero();
-        assertThat(asked).hasValue(1);
+        assertThat(board.now().instance().toString()).isNotEqualTo(instanceOf(node.seen("POST").getFirst()));
     }
 
     @Test
@@ -325,9 +319,9 @@ class MembershipTest {
         }
         start(node.address());
         awaitMember(17);
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
 
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("DELETE")).hasSize(5);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("the application is still running");
         assertThat(answeredFor).hasValue(0);
@@ -406,7 +400,7 @@ class MembershipTest {
 
     @Test
     void aMemberWithTheSameNameHasTimeToEndBeforeItIsReplaced() {
-        replacesAfter = Optional.of(Duration.ofMillis(500));
+        settings.replacesAfter = Optional.of(Duration.ofMillis(500));
         for (int i = 0; i < 2; i++) {
             node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 16L)));
         }
@@ -424,11 +418,11 @@ class MembershipTest {
 
     @Test
     void anAgentThatIsStoppedBeforeItReplacesAMemberHarmsNobody() throws Exception {
-        replacesAfter = Optional.of(Duration.ofMinutes(1));
+        settings.replacesAfter = Optional.of(Duration.ofMinutes(1));
         node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 16L)));
         start(node.address());
         await().until(() -> node.seen("POST").size() == 1);
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
 
         ending();
         assertThat(node.seen("POST")).hasSize(1).noneMatch(join -> join.body().contains("replaces"));
@@ -436,7 +430,7 @@ class MembershipTest {
 
     @Test
     void twoProcessesNamedAfterTheirHostDoNotReplaceEachOther() {
-        replacesAfter = Optional.empty();
+        settings.replacesAfter = Optional.empty();
         node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 16L)));
         node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 16L)));
         node.onJoinAdmit(17, 4);
@@ -484,7 +478,7 @@ class MembershipTest {
     void aWrongRequestEndsWithTheFieldAndTheDetail() throws Exception {
         node.onJoin(Answer.of(422, FakeNode.problem(422, "must have a port", "address", null)));
         start(node.address());
-        assertThat(ending()).isEqualTo(new Membership.Ending.Refused("address: must have a port"));
+        assertThat(ending()).isEqualTo(new Errand.End(ExitCode.REFUSED, "address: must have a port"));
         assertThat(node.seen("POST")).hasSize(1);
     }
 
@@ -540,13 +534,13 @@ class MembershipTest {
             node.onLeave(Answer.of(503, "{}"));
         }
 
-        stop.request(Duration.ofSeconds(2));
+        stop(Duration.ofSeconds(2));
 
         await().until(() -> !node.seen("DELETE").isEmpty());
         assertThat(board.now().state()).isEqualTo(MemberState.LEFT);
         assertThat(answeredFor).hasValue(0);
         assertThat(ending).isNotDone();
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
     }
 
     @Test
@@ -555,9 +549,9 @@ class MembershipTest {
         start(node.address());
         await().until(() -> node.seen("POST").size() == 1);
 
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
 
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("DELETE"))
                 .extracting(Seen::path)
                 .containsExactly("/v1/namespaces/default/groups/payments/members/a?instance="
@@ -569,9 +563,9 @@ class MembershipTest {
         start(node.address());
         await().until(() -> node.seen("POST").size() == 1);
 
-        stop.request(Duration.ofSeconds(5));
+        stop(Duration.ofSeconds(5));
 
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("DELETE")).hasSize(1);
         assertThat(node.seen("POST")).hasSize(1);
     }
@@ -583,12 +577,10 @@ class MembershipTest {
         awaitMember(17);
         node.event("view", 4, FakeNode.change(4, "b", "a", 17, "replaced"));
 
-        assertThat(ending())
-                .isInstanceOfSatisfying(
-                        Membership.Ending.TakenAway.class,
-                        taken -> assertThat(taken.message())
+        assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
+        assertThat(ending().message())
                                 .contains("payments/a incarnation 17")
-                                .contains("another instance"));
+                                .contains("another instance");
         assertThat(lines()).endsWith("removed payments/a incarnation 17 view 4 reason replaced");
         assertThat(node.seen("POST")).hasSize(1);
         assertThat(node.seen("DELETE")).isEmpty();
@@ -602,7 +594,7 @@ class MembershipTest {
         awaitMember(17);
         node.event("view", 3, FakeNode.change(3, "b", "a", 17, "crashed"));
 
-        assertThat(ending()).isInstanceOf(Membership.Ending.TakenAway.class);
+        assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
         assertThat(node.seen("POST")).hasSize(2);
     }
 
@@ -613,7 +605,8 @@ class MembershipTest {
             node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 18L)));
         }
         node.onJoinAdmit(19, 6);
-        start(true, node.address());
+        settings.waitsWhenReplaced = true;
+        start(node.address());
         awaitMember(17);
         node.event("view", 4, FakeNode.change(4, "b", "a", 17, "replaced"));
         awaitMember(19);
@@ -637,7 +630,7 @@ class MembershipTest {
         awaitMember(17);
         node.event("view", 3, FakeNode.change(3, "b", "a", 17, "left"));
 
-        assertThat(ending()).isInstanceOf(Membership.Ending.TakenAway.class);
+        assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
         assertThat(board.now().state()).isEqualTo(MemberState.LEFT);
         assertThat(lines()).endsWith("left payments/a incarnation 17");
     }
@@ -715,10 +708,8 @@ class MembershipTest {
         awaitMember(17);
         node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
 
-        assertThat(ending())
-                .isInstanceOfSatisfying(
-                        Membership.Ending.Refused.class,
-                        refused -> assertThat(refused.message()).contains("another cluster"));
+        assertThat(ending().exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(ending().message()).contains("another cluster");
         assertThat(answeredFor).hasValue(0);
     }
 
@@ -729,9 +720,9 @@ class MembershipTest {
         node.onLeave(Answer.of(404, "{}"));
         start(deadPort(), node.address(), deadPort());
         awaitMember(17);
-        stop.request(Duration.ofMillis(1_500));
+        stop(Duration.ofMillis(1_500));
 
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("DELETE")).hasSize(2);
         assertThat(node.seen("DELETE"))
                 .extracting(Seen::idempotencyKey)
@@ -747,7 +738,7 @@ class MembershipTest {
         await().until(() -> node.watchesSeen().size() == 1);
         node.close();
         long begun = System.nanoTime();
-        stop.request(Duration.ofMillis(500));
+        stop(Duration.ofMillis(500));
 
         ending();
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofMillis(1_500));
@@ -758,8 +749,8 @@ class MembershipTest {
     void anAgentThatIsStoppedBeforeItHasJoinedLeavesNothing() throws Exception {
         start(deadPort());
         await().until(() -> err.size() > 0);
-        stop.request(Duration.ofMillis(500));
-        assertThat(ending()).isEqualTo(new Membership.Ending.Stopped());
+        stop(Duration.ofMillis(500));
+        assertThat(ending()).isEqualTo(LEFT);
         assertThat(err.toString(StandardCharsets.UTF_8).lines()).hasSize(1);
     }
 

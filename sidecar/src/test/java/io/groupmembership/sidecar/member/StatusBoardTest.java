@@ -1,12 +1,16 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.cluster.GroupEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -24,21 +28,14 @@ class StatusBoardTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ManualClock clock = new ManualClock();
     private final StatusBoard board =
-            StatusBoard.withLease("payments/a", new PrintStream(out, true, StandardCharsets.UTF_8)::println, clock);
-    private final List<String> told = new ArrayList<>();
+            new TestSettings().board(clock, new PrintStream(out, true, StandardCharsets.UTF_8)::println, _ -> {});
 
-    StatusBoardTest() {
-        board.tells(new StatusBoard.Listener() {
-            @Override
-            public void believes(long incarnation) {
-                told.add("believes " + incarnation);
-            }
-
-            @Override
-            public void fenced(long incarnation) {
-                told.add("fenced " + incarnation);
-            }
-        });
+    /** The changes of the lease so far. */
+    private List<String> told() {
+        return board.apply(agent -> agent.changesAfter(0)).stream()
+                .filter(change -> change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED)
+                .map(change -> (change.state() == MemberState.MEMBER ? "believes " : "fenced ") + change.incarnation())
+                .toList();
     }
 
     private List<String> lines() {
@@ -46,7 +43,7 @@ class StatusBoardTest {
     }
 
     private void confirm(long incarnation) {
-        board.confirmed(incarnation, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(board, incarnation, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
     }
 
     private MemberState state() {
@@ -55,13 +52,12 @@ class StatusBoardTest {
 
     @Test
     void beliefBeginsWithTheFirstConfirmation() {
-        board.joining(UUID.randomUUID());
-        board.admitted(17, 3, "node-1");
-        board.view(3, true, null);
+        StatusBoardAccess.admit(board, 17, 3);
+        StatusBoardAccess.view(board, 3, true, null);
         assertThat(state()).isEqualTo(MemberState.JOINING);
         assertThat(board.now().leads()).isFalse();
         assertThat(board.now().leaseRemainingMillis()).isNull();
-        assertThat(told).isEmpty();
+        assertThat(told()).isEmpty();
 
         confirm(17);
 
@@ -69,7 +65,7 @@ class StatusBoardTest {
         assertThat(board.now().leads()).isTrue();
         assertThat(board.now().leaseRemainingMillis()).isEqualTo(1_000);
         assertThat(board.now().leaseEndsNanos()).isEqualTo(clock.nanos() + LEASE.toNanos());
-        assertThat(told).containsExactly("believes 17");
+        assertThat(told()).containsExactly("believes 17");
         assertThat(lines())
                 .containsExactly(
                         "joining payments/a",
@@ -80,21 +76,17 @@ class StatusBoardTest {
 
     @Test
     void aDrainedLeaderWaitsUntilWhatItToldItsApplicationHasExpired() {
-        board.admitted(17, 3, "node-1");
-        board.view(3, true, null);
+        StatusBoardAccess.admit(board, 17, 3);
+        StatusBoardAccess.view(board, 3, true, null);
         confirm(17);
         StatusBoardAccess.drained(board, 17);
         assertThat(StatusBoardAccess.next(board)).as("nobody has asked").isEqualTo(new Step.GiveUp(17));
 
-        board.view(5, true, new GroupEvent.Lead(false, true, 20));
-        Self answer = board.readers()
-                .open(Promises.UNNAMED, OptionalLong.empty())
-                .answer()
-                .orElseThrow()
-                .self();
+        StatusBoardAccess.view(board, 5, true, new GroupEvent.Lead(false, true, 20));
+        Self answer = StatusBoardAccess.toldTo(board, OptionalLong.empty());
         assertThat(answer).matches(Self::leads).extracting(Self::token).isEqualTo(20L);
 
-        board.stepDown();
+        board.tell(AgentState::stepDown);
         assertThat(board.now().leads()).isFalse();
         assertThat(state()).isEqualTo(MemberState.MEMBER);
         assertThat(StatusBoardAccess.next(board))
@@ -103,7 +95,7 @@ class StatusBoardTest {
         clock.advance(LEASE.plusMillis(10));
         assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(20));
 
-        board.view(6, false, new GroupEvent.Lead(true, true, 0));
+        StatusBoardAccess.view(board, 6, false, new GroupEvent.Lead(true, true, 0));
         assertThat(board.now().token()).as("a token never becomes smaller").isEqualTo(20);
         assertThat(board.now().incarnation()).isEqualTo(17);
         assertThat(lines())
@@ -117,31 +109,31 @@ class StatusBoardTest {
 
     @Test
     void aHeartbeatOfALaterEpochDoesNotReviveTheLead() {
-        board.admitted(17, 3, "node-1");
-        board.view(3, true, null);
+        StatusBoardAccess.admit(board, 17, 3);
+        StatusBoardAccess.view(board, 3, true, null);
         confirm(17);
         clock.advance(LEASE);
 
-        board.heardOf(17, (1L << 40) + 1, 0);
+        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0));
         confirm(17);
 
-        assertThat(state()).isEqualTo(MemberState.MEMBER);
+        assertThat(state()).as("as a new instance").isEqualTo(MemberState.JOINING);
         assertThat(board.now().leads()).isFalse();
     }
 
     @Test
     void aMemberWithoutALeaseNeverSaysThatItLeads() {
-        StatusBoard without = StatusBoard.withoutLease("payments/a", _ -> {});
-        without.admitted(17, 3, "node-1");
-        without.view(3, true, null);
+        StatusBoard without = TestSettings.withoutLease().board(BootClock.system());
+        StatusBoardAccess.admit(without, 17, 3);
+        StatusBoardAccess.view(without, 3, true, null);
 
         assertThat(without.now().leads()).isFalse();
     }
 
     @Test
     void aReaderSeesTheFenceBeforeTheTimerHasNoticedIt() {
-        board.admitted(17, 3, "node-1");
-        board.view(3, true, null);
+        StatusBoardAccess.admit(board, 17, 3);
+        StatusBoardAccess.view(board, 3, true, null);
         confirm(17);
         clock.advance(LEASE.minusNanos(1));
         assertThat(state()).isEqualTo(MemberState.MEMBER);
@@ -149,21 +141,21 @@ class StatusBoardTest {
         assertThat(state()).isEqualTo(MemberState.FENCED);
         assertThat(board.now().leads()).isFalse();
         assertThat(board.now().leaseRemainingMillis()).isZero();
-        assertThat(told).containsExactly("believes 17");
+        assertThat(told()).containsExactly("believes 17", "fenced 17");
     }
 
     @Test
     void theFenceIsToldOnceAndAFreshConfirmationLiftsIt() {
-        board.admitted(17, 3, "node-1");
+        StatusBoardAccess.admit(board, 17, 3);
         confirm(17);
-        board.fenceIfOver();
+        board.tell(_ -> {});
         clock.advance(LEASE);
-        board.fenceIfOver();
-        board.fenceIfOver();
+        board.tell(_ -> {});
+        board.tell(_ -> {});
         confirm(17);
         confirm(17);
-        assertThat(told).containsExactly("believes 17", "fenced 17", "believes 17");
-        assertThat(lines().subList(1, 4))
+        assertThat(told()).containsExactly("believes 17", "fenced 17", "believes 17");
+        assertThat(lines().subList(2, 5))
                 .containsExactly(
                         "member payments/a incarnation 17 view 3 monitor node-1",
                         "fenced payments/a incarnation 17",
@@ -172,14 +164,14 @@ class StatusBoardTest {
 
     @Test
     void afterAPauseTheFenceComesBeforeAllNews() {
-        board.admitted(17, 3, "node-1");
+        StatusBoardAccess.admit(board, 17, 3);
         confirm(17);
         clock.advance(Duration.ofHours(1));
         confirm(17);
-        assertThat(told).containsExactly("believes 17", "fenced 17", "believes 17");
+        assertThat(told()).containsExactly("believes 17", "fenced 17", "believes 17");
         clock.advance(Duration.ofHours(1));
-        board.removed(4, "crashed");
-        assertThat(lines().subList(4, 6))
+        StatusBoardAccess.removed(board, 4, "crashed");
+        assertThat(lines().subList(5, 7))
                 .containsExactly(
                         "fenced payments/a incarnation 17", "removed payments/a incarnation 17 view 4 reason crashed");
         assertThat(board.now().leaseEndsNanos()).isNull();
@@ -187,39 +179,40 @@ class StatusBoardTest {
 
     @Test
     void aConfirmationThatIsLateOrForAnotherIncarnationChangesNothing() {
-        board.admitted(17, 3, "node-1");
-        board.confirmed(17, clock.nanos(), DatagramPath.UDP);
-        board.confirmed(16, clock.nanos() + 1, DatagramPath.UDP);
+        StatusBoardAccess.admit(board, 17, 3);
+        StatusBoardAccess.confirmed(board, 17, clock.nanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(board, 16, clock.nanos() + 1, DatagramPath.UDP);
         assertThat(state()).isEqualTo(MemberState.JOINING);
         confirm(17);
-        board.removed(4, "crashed");
+        StatusBoardAccess.removed(board, 4, "crashed");
         confirm(17);
         assertThat(state()).isEqualTo(MemberState.REMOVED);
-        board.joining(UUID.randomUUID());
-        board.admitted(18, 6, "node-1");
+        clock.advance(LEASE);
+        StatusBoardAccess.admit(board, 18, 6);
         assertThat(state()).isEqualTo(MemberState.JOINING);
     }
 
     @Test
-    void aWaitingReaderMissesNoChange() throws InterruptedException {
-        long number = board.awaitChanges(-1, LEASE).getFirst().number();
-        board.admitted(17, 3, "node-1");
+    void aWaitingReaderMissesNoChange() {
+        long number = board.apply(agent -> agent.changesAfter(-1)).getFirst().number();
+        StatusBoardAccess.admit(board, 17, 3);
         confirm(17);
         clock.advance(LEASE);
         confirm(17);
-        assertThat(board.awaitChanges(number, LEASE))
-                .extracting(StatusBoard.Change::state)
-                .containsExactly(MemberState.MEMBER, MemberState.FENCED, MemberState.MEMBER);
+        List<AgentState.Change> changes = board.apply(agent -> agent.changesAfter(number));
+        assertThat(changes)
+                .extracting(AgentState.Change::state)
+                .containsExactly(MemberState.JOINING, MemberState.MEMBER, MemberState.FENCED, MemberState.MEMBER);
     }
 
     @Test
     void withoutLeasesMembershipBeginsWithTheJoin() {
         StatusBoard without =
-                StatusBoard.withoutLease("payments/a", new PrintStream(out, true, StandardCharsets.UTF_8)::println);
-        without.admitted(17, 3, "node-1");
+                TestSettings.withoutLease().board(clock);
+        StatusBoardAccess.admit(without, 17, 3);
         assertThat(without.now().state()).isEqualTo(MemberState.MEMBER);
         assertThat(without.now().leaseRemainingMillis()).isNull();
-        without.fenceIfOver();
+        clock.advance(Duration.ofDays(1));
         assertThat(without.now().state()).isEqualTo(MemberState.MEMBER);
     }
 }

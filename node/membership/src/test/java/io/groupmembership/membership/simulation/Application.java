@@ -1,9 +1,13 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.protocol.lease.Candidacy;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.OptionalLong;
 import io.groupmembership.protocol.lease.Promises;
-
+import io.groupmembership.sidecar.rules.Readers;
 /** A process that asks its agent whether it leads, and relies on each answer for as long as the answer says. */
-final class Application extends Actor implements Leader {
+class Application extends Actor implements Leader {
     private static final long POLL_NANOS = 500 * World.MILLI;
 
     /** How it asks. */
@@ -13,52 +17,53 @@ final class Application extends Actor implements Leader {
         WATCHES_AND_ACKNOWLEDGES
     }
 
-    /**
-     * @param token 0 unless the member leads
-     * @param receipt what the agent waits for; otherwise 0
-     */
-    record Answer(long token, long untilNanos, long receipt) {}
-
-    final LeadAgent agent;
+    final Agent agent;
     final Kind kind;
-    /** Whether it is a process of the agent's command. */
-    final boolean ofCommand;
+
+    /** Whether it starts and ends with the agent's command, or with the pod's container. */
+    final boolean isMain;
 
     private final Simulation simulation;
     private final World world;
     private String reader = Promises.UNNAMED;
+    private Readers.@Nullable Reader stream;
     private long token;
     private long untilNanos;
     private long lastArrivalNanos;
 
-    Application(Simulation simulation, LeadAgent agent, Kind kind, boolean ofCommand) {
+    Application(Simulation simulation, Agent agent, Kind kind, boolean isMain) {
         super(agent.place, agent.clock);
         this.simulation = simulation;
         this.world = simulation.world;
         this.agent = agent;
         this.kind = kind;
-        this.ofCommand = ofCommand;
+        this.isMain = isMain;
     }
 
     @Override
-    public LeadAgent agent() {
+    public Agent agent() {
         return agent;
     }
 
     @Override
     public String name() {
-        return "the application of " + agent.name() + " (" + kind + ")";
+        return "the application of " + agent.name() + " (" + (isLauncher() ? "a command" : kind) + ")";
+    }
+
+    boolean isLauncher() {
+        return false;
     }
 
     void start() {
+        if (alive || (isMain && !agent.applicationRuns())) {
+            return;
+        }
         alive = true;
         token = 0;
         if (kind == Kind.POLLS) {
             poll();
         } else {
-            String name = Long.toString(world.random.nextLong());
-            reader = name;
-            toAgent(() -> agent.connect(name, this));
+            watch();
         }
     }
 
@@ -66,15 +71,18 @@ final class Application extends Actor implements Leader {
     @Override
     void die() {
         super.die();
-        String name = reader;
-        world.timer(agent, world.now() + World.MILLI, () -> agent.disconnect(name));
+        Readers.Reader closed = stream;
+        stream = null;
+        if (closed != null) {
+            agent.tellIn(World.MILLI, _ -> closed.disconnected());
+        }
     }
 
     /** It stops, gives back its promise, and ends. */
     void close() {
         String name = reader;
         die();
-        toAgent(() -> agent.closed(name));
+        agent.tellIn(world.delay(), state -> state.readers().close(name));
     }
 
     @Override
@@ -86,33 +94,52 @@ final class Application extends Actor implements Leader {
         if (agent.alive) {
             world.timer(this, world.now() + POLL_NANOS, this::poll);
             int life = life();
-            toAgent(() -> send(life, agent.answer(Promises.UNNAMED)));
+            OptionalLong started = agent.startedNanos();
+            agent.tellIn(
+                    world.delay(),
+                    state -> send(life, state.readers().open(Promises.UNNAMED, started).answer().orElseThrow()));
         }
     }
 
-    private void toAgent(Runnable request) {
-        world.timer(agent, world.now() + world.delay(), request);
+    private void watch() {
+        int life = life();
+        reader = Long.toString(world.random.nextLong());
+        agent.tellIn(world.delay(), state -> {
+            if (life == life()) {
+                Readers.Reader opened = state.readers().open(reader, agent.startedNanos());
+                stream = opened;
+                agent.hold(() -> {
+                    opened.news(isLauncher()).ifPresent(answer -> send(life, answer));
+                    return opened.hasEnded();
+                });
+            }
+        });
     }
 
     /** Answers arrive in order, and only at the process that has asked. */
-    void send(int life, Answer answer) {
+    private void send(int life, Readers.Answer answer) {
+        if (answer.self().leads()
+                && agent.options.role() == Candidacy.Role.LEADS_WHEN_READY
+                && !agent.state.application().isPassing()) {
+            throw new Violation("readiness: " + agent.name() + " says that it leads, but its check fails");
+        }
         if (life == life()) {
             lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + world.delay());
             world.timer(this, lastArrivalNanos, () -> receive(answer));
         }
     }
 
-    private void receive(Answer answer) {
-        if (answer.receipt != 0 && kind == Kind.WATCHES_AND_ACKNOWLEDGES) {
+    void receive(Readers.Answer answer) {
+        if (answer.receipt().isPresent() && kind == Kind.WATCHES_AND_ACKNOWLEDGES) {
             long stopping = token;
             // its callback takes some time, and it acts until that has returned
             world.timer(this, world.now() + world.between(0, world.chance(0.8) ? World.MILLI : World.SECOND), () -> {
                 token = token == stopping ? 0 : token;
-                acknowledge(answer.receipt);
+                acknowledge(answer.receipt().getAsLong());
             });
-        } else if (answer.token != 0) {
-            token = answer.token;
-            untilNanos = answer.untilNanos;
+        } else if (answer.self().leads()) {
+            token = answer.self().token();
+            untilNanos = Objects.requireNonNull(answer.self().leaseEndsNanos());
             simulation.leadChecks.told(this);
         } else if (world.chance(0.5)) {
             // otherwise another of its threads still relies on the earlier answer
@@ -120,11 +147,11 @@ final class Application extends Actor implements Leader {
         }
     }
 
-    private void acknowledge(long receipt) {
+    final void acknowledge(long receipt) {
         String name = reader;
-        toAgent(() -> agent.acknowledged(name, receipt));
+        agent.tellIn(world.delay(), state -> state.readers().acknowledge(name, receipt));
         // a repetition that arrives late
-        world.timer(agent, world.now() + World.SECOND, () -> agent.acknowledged(name, receipt));
+        agent.tellIn(World.SECOND, state -> state.readers().acknowledge(name, receipt));
     }
 
     /** It stops, and sends its token although nobody has asked for anything. It leads on with the next answer. */

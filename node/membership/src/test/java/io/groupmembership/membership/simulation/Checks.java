@@ -225,7 +225,7 @@ final class Checks {
                 served.merge(
                         new Name(client.group, client.memberId),
                         in
-                                && (client.believes()
+                                && (client.isServed()
                                         || !client.hasLease()
                                         || simulation.plan.ending().lasts()),
                         Boolean::logicalOr);

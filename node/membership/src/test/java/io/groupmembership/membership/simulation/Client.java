@@ -18,7 +18,10 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** The process of a member, with its agent: it wants to be in until it leaves, dies, or another takes its place. */
+/**
+ * A member that only joins and answers heartbeats, as any program may. It wants to be in until it leaves, dies, or
+ * another takes its place. {@link Agent} is the shipped agent.
+ */
 class Client extends Actor {
     private static final int PORT = 1_000;
 
@@ -68,7 +71,7 @@ class Client extends Actor {
         this.instance = newInstance();
     }
 
-    private UUID newInstance() {
+    final UUID newInstance() {
         UUID any = new UUID(random.nextLong(), random.nextLong());
         return isOld && !simulation.parts.oldAgentsAnnounceSeats() ? any : AgentInstance.of(Node.machine(machine), any);
     }
@@ -81,18 +84,16 @@ class Client extends Actor {
         return alive && !left && hasLease() && heartbeat.isValid(clockNow());
     }
 
-    /** @param isNew whether it has another incarnation than before */
-    void joined(Result.Joined answer, boolean isNew) {}
+    /** Whether it has all that a member can have. */
+    boolean isServed() {
+        return believes();
+    }
 
-    /** @param intervalNanos 0 in a confirmation */
-    void heardOf(long view, long intervalNanos) {}
+    /** It has answered a ping. */
+    void heardOf(long incarnation, long view, long intervalNanos) {}
 
     /** A confirmation has granted this lease. */
-    void granted(long leaseNanos) {}
-
-    boolean asksWhenFenced() {
-        return true;
-    }
+    void granted(Address from, long view, long leaseNanos) {}
 
     void dieWithApplication() {
         die();
@@ -124,10 +125,6 @@ class Client extends Actor {
         world.timer(this, world.now() + World.SECOND, this::look);
     }
 
-    Map<String, String> metadata() {
-        return Map.of();
-    }
-
     /** Adds what the member says about its readiness. */
     MemberSpec described(MemberSpec spec) {
         return spec;
@@ -138,14 +135,18 @@ class Client extends Actor {
         simulation.request(this, command, answer);
     }
 
-    void join() {
+    final Command joinOf(UUID asking, Map<String, String> metadata, OptionalLong replaced) {
+        simulation.checks.asked(group, memberId, asking);
+        String address = "h:" + (PORT + place);
+        MemberSpec spec = described(MemberSpec.of(memberId, address, mode, address, Optional.of(asking), metadata));
+        return new Command.Join(group, List.of(new Command.Joiner(spec, replaced)));
+    }
+
+    private void join() {
         int attempt = ++asking;
-        MemberSpec spec = described(MemberSpec.of(
-                memberId, "h:" + (PORT + place), mode, "h:" + (PORT + place), Optional.of(instance), metadata()));
         UUID asked = instance;
-        simulation.checks.asked(group, memberId, asked);
         ask(
-                new Command.Join(group, List.of(new Command.Joiner(spec, replaces))),
+                joinOf(asked, Map.of(), replaces),
                 result -> answered(
                         attempt, asked, ((Result.Joins) result).results().getFirst()));
         world.timer(this, world.now() + 2 * World.SECOND, () -> {
@@ -163,9 +164,6 @@ class Client extends Actor {
             case Result.Joined in -> {
                 simulation.checks.answered(in.incarnation(), asked);
                 boolean isNew = heartbeat.adopt(in.incarnation());
-                if (heartbeat.holds(in.incarnation())) {
-                    joined(in, isNew);
-                }
                 if (isNew) {
                     simulation.checks.adopted(this);
                     quietNanos = clockNow();
@@ -191,12 +189,12 @@ class Client extends Actor {
         }
     }
 
-    void giveWay() {
+    private void giveWay() {
         wants = false;
         heartbeat.end();
     }
 
-    void anew() {
+    private void anew() {
         heartbeat.end();
         instance = newInstance();
         replaces = OptionalLong.empty();
@@ -206,7 +204,7 @@ class Client extends Actor {
     /** Now and then it looks whether it is still in; a member that is fenced for long asks by joining again. */
     private void look() {
         world.timer(this, world.now() + World.SECOND, this::look);
-        if (!wants || heartbeat.incarnation() == 0 || !asksWhenFenced()) {
+        if (!wants || heartbeat.incarnation() == 0) {
             return;
         }
         if (heartbeat.isValid(clockNow())) {
@@ -223,7 +221,7 @@ class Client extends Actor {
         long incarnation = heartbeat.incarnation();
         heartbeat.end();
         left = true;
-        Command goodbye = incarnation > 0 && (isPod() || random.nextBoolean())
+        Command goodbye = incarnation > 0 && random.nextBoolean()
                 ? new Command.Leave(group, memberId, OptionalLong.of(incarnation))
                 : new Command.Withdraw(group, memberId, instance);
         ask(goodbye, result -> {});
@@ -251,7 +249,7 @@ class Client extends Actor {
         long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
         acknowledge(from, ack, sequence);
         if (ack != MemberHeartbeat.NONE) {
-            heardOf(view, 5 * repeatNanos);
+            heardOf(from.incarnation(), view, 5 * repeatNanos);
         }
         simulation.checks.touched(this);
     }
@@ -288,8 +286,7 @@ class Client extends Actor {
         if (!drops(from)
                 && seatOf(from)
                         .confirmed(from.incarnation(), from.epoch(), sequence, ackSentNanos, leaseNanos, clockNow())) {
-            granted(leaseNanos);
-            heardOf(view, 0);
+            granted(from, view, leaseNanos);
         }
         simulation.checks.touched(this);
     }

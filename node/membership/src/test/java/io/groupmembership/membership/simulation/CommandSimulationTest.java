@@ -1,5 +1,9 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.lease.Candidacy;
@@ -65,6 +69,30 @@ class CommandSimulationTest {
                     @Override
                     boolean waitsForAllProcesses() {
                         return false;
+                    }
+                }),
+                new LeadMutation("the launcher hears only of a new time for SIGKILL", "needless stop", new Parts() {
+                    @Override
+                    boolean launcherHearsOfBothTimes() {
+                        return false;
+                    }
+                }),
+                new LeadMutation("a late answer to a join counts as the first", "readiness", new Parts() {
+                    @Override
+                    boolean lateAnswerNeedsFullView() {
+                        return false;
+                    }
+                }),
+                new LeadMutation("a stream that lags comes before the end of the lease", "output", new Parts() {
+                    @Override
+                    AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
+                        return new AgentState(settings, parts, output::say, output, nowNanos) {
+                            @Override
+                            protected void catchUp() {
+                                life().guard();
+                                super.catchUp();
+                            }
+                        };
                     }
                 }),
                 new LeadMutation("nodes hold a standby back", "no leader", new Parts() {

@@ -58,6 +58,9 @@ record Fault(Kind kind, long atMillis, long seed) {
             case MOVE_ANYHOW -> new ShardFaults(simulation, random).moveAnyhow();
             case PAUSE_WORKER -> new ShardFaults(simulation, random).pauseWorker();
             case RESTART_WORKER -> new ShardFaults(simulation, random).restartWorker();
+            case NEW_POD -> new PodFaults(simulation, random).begin();
+            case DISTURB_POD -> new PodFaults(simulation, random).disturb();
+            case CRASH_COMMAND -> ofLeaders.crashCommand();
             case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
             case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
@@ -145,8 +148,15 @@ record Fault(Kind kind, long atMillis, long seed) {
         LATEST_LEVEL,
         SHRINK_BESIDE_TAKEOVER,
         SLOW_LINK,
-        RESTORE_WITH_LONG_LEASES
+        RESTORE_WITH_LONG_LEASES,
+        NEW_POD,
+        DISTURB_POD,
+        CRASH_COMMAND
     }
+
+    /** What a plan with all kinds of agents draws in addition. */
+    static final List<Kind> OF_AGENTS = List.of(
+            Kind.DISTURB_POD, Kind.DISTURB_POD, Kind.DISTURB_POD, Kind.CRASH_COMMAND, Kind.FAIL_CHECK, Kind.DRAIN, Kind.STOP_AGENT);
 
     /** What a mixed plan draws in addition. A slow log makes the entries large. */
     static final List<Kind> OF_MIXED = List.of(Kind.SLOW_LINK, Kind.SLOW_LOG, Kind.POLICY, Kind.CUT_SEATS);

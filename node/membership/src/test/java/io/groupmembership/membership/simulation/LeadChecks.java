@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
@@ -9,7 +10,7 @@ import java.util.Optional;
 
 /** What holds for the lead, as applications see it. */
 final class LeadChecks {
-    private record Term(long token, LeadAgent agent) {}
+    private record Term(long token, Agent agent) {}
 
     private final Simulation simulation;
     private final Map<GroupKey, Term> latest = new HashMap<>();
@@ -34,13 +35,13 @@ final class LeadChecks {
     /** One leader, and growing tokens. Only an answer starts a belief, so this is the moment to check. */
     void told(Leader application) {
         long token = application.leadsWith();
-        LeadAgent agent = application.agent();
+        Agent agent = application.agent();
         if (token == 0) {
             return;
         }
-        for (LeadAgent other : simulation.agents()) {
+        for (Agent other : simulation.agents()) {
             for (Leader rival : other.leaders()) {
-                boolean sameTerm = other == agent && rival.leadsWith() == token;
+                boolean sameTerm = other.equals(agent) && rival.leadsWith() == token;
                 if (other.group.equals(agent.group) && rival.leadsWith() != 0 && !sameTerm) {
                     throw new Violation("two leaders: " + application.name() + " leads with " + token + ", and "
                             + rival.name() + " with " + rival.leadsWith());
@@ -51,7 +52,7 @@ final class LeadChecks {
         if (before == null || token > before.token) {
             handovers++;
             simulation.world.tell(() -> application.name() + " leads with " + token);
-        } else if (token < before.token || agent != before.agent) {
+        } else if (token < before.token || !agent.equals(before.agent)) {
             throw new Violation("tokens: " + application.name() + " leads with " + token + ", after "
                     + before.agent.name() + " with " + before.token);
         }
@@ -75,16 +76,16 @@ final class LeadChecks {
 
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
     void complete(MembershipState state) {
-        for (LeadAgent agent : simulation.agents()) {
+        for (Agent agent : simulation.agents()) {
             Optional<Member> member = agent.memberIn(state).filter(Member::hasLease);
             if (!agent.alive || !agent.wants || member.isEmpty()) {
                 continue;
             }
             boolean unready = member.get().eligibility().unready();
-            if (agent.isChecked() && unready == agent.passes()) {
+            if (agent.options.check().isPresent() && unready == agent.state.application().isPassing()) {
                 throw new Violation("readiness: the view of " + agent.name() + " contradicts its check");
             }
-            if (member.get().eligibility().drained() || (unready && !agent.standsBy())) {
+            if (member.get().eligibility().drained() || (unready && agent.options.role() != Candidacy.Role.STANDS_BY)) {
                 continue;
             }
             Optional<Member> leader = state.leader(agent.group);

@@ -24,29 +24,29 @@ final class LeadFaults extends Faults {
     }
 
     /** Mostly the leader. */
-    private void anAgent(Consumer<LeadAgent> what) {
-        Optional<LeadAgent> leader = leader();
+    private void anAgent(Consumer<Agent> what) {
+        Optional<Agent> leader = leader();
         if (chance(0.7) && leader.isPresent()) {
             what.accept(leader.get());
         } else {
-            anyMember(client -> what.accept((LeadAgent) client));
+            anyMember(client -> what.accept((Agent) client));
         }
     }
 
-    private Optional<LeadAgent> leader() {
+    private Optional<Agent> leader() {
         return simulation
                 .mostRecent()
                 .flatMap(node -> node.state.leader(PAYMENTS))
                 .flatMap(this::agentOf);
     }
 
-    private Optional<LeadAgent> agentOf(Member member) {
+    private Optional<Agent> agentOf(Member member) {
         return simulation.agents().stream()
                 .filter(agent -> agent.alive && agent.place == Client.placeOf(member))
                 .findFirst();
     }
 
-    private void amend(LeadAgent agent, Amendment amendment) {
+    private void amend(Agent agent, Amendment amendment) {
         world.tell(() -> agent.name() + " is amended: " + amendment);
         simulation.raft.propose(
                 anyNode(), new Command.Amend(agent.group, agent.memberId, OptionalLong.empty(), List.of(amendment)));
@@ -85,8 +85,22 @@ final class LeadFaults extends Faults {
     void failCheck() {
         anAgent(agent -> {
             world.tell(() -> "the application of " + agent.name() + " hangs");
-            agent.take(true, () -> agent.setHealthy(false));
-            later(mostly(World.MILLI, 10 * World.SECOND), () -> agent.take(true, () -> agent.setHealthy(true)));
+            agent.setHealthy(false);
+            later(mostly(World.MILLI, 10 * World.SECOND), () -> agent.setHealthy(true));
+        });
+    }
+
+    /** A leader's agent exits then, and is started again. */
+    void crashCommand() {
+        anAgent(agent -> {
+            world.tell(() -> "a command of " + agent.name() + " exits");
+            agent.crashCommand();
+            long number = between(0, Long.MAX_VALUE);
+            later(12 * World.SECOND, () -> {
+                if (!agent.alive) {
+                    simulation.addClient(number, agent.group, agent.memberId);
+                }
+            });
         });
     }
 
@@ -102,8 +116,11 @@ final class LeadFaults extends Faults {
         anAgent(this::changeMetadata);
     }
 
-    private void changeMetadata(LeadAgent agent) {
-        amend(agent, new Amendment.Described(Map.of("at", Long.toString(world.now()))));
+    private void changeMetadata(Agent agent) {
+        // the nodes would keep the entries of a pod
+        if (!agent.isPod()) {
+            amend(agent, new Amendment.Described(Map.of("at", Long.toString(world.now()))));
+        }
     }
 
     void repeatJoin() {
@@ -127,7 +144,7 @@ final class LeadFaults extends Faults {
         });
     }
 
-    private void stop(LeadAgent agent) {
+    private void stop(Agent agent) {
         world.tell(() -> agent.name() + " gets SIGTERM");
         agent.leave();
         world.after(3 * World.SECOND, agent::die);
@@ -175,15 +192,15 @@ final class LeadFaults extends Faults {
                 .limit(2)
                 .filter(member -> member.hasLease() && member.revocation() == null)
                 .toList();
-        List<LeadAgent> agents =
+        List<Agent> agents =
                 candidates.stream().flatMap(member -> agentOf(member).stream()).toList();
         if (agents.size() < 2 || !simulation.leadChecks.someoneLeads(PAYMENTS)) {
             return;
         }
-        LeadAgent leader = agents.getFirst();
+        Agent leader = agents.getFirst();
         if (chance(0.5)) {
             world.tell(() -> "all streams die silently");
-            simulation.agents().forEach(LeadAgent::silenceStream);
+            simulation.agents().forEach(Agent::silenceStream);
         }
         long token = simulation.leadChecks.latestToken(PAYMENTS);
         switch (oneOf(5)) {

@@ -2,7 +2,7 @@ package io.groupmembership.membership.simulation;
 
 /** A process that may act as the leader of its agent's group. */
 interface Leader {
-    LeadAgent agent();
+    Agent agent();
 
     String name();
 

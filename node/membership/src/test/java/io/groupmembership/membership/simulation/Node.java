@@ -297,7 +297,7 @@ final class Node extends Actor implements EventSink {
     public void shardsChanged(GroupKey group, Set<Long> incarnations) {
         simulation.agents().stream()
                 .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
-                .forEach(agent -> agent.shards.ifPresent(shards -> shards.listChanged(this)));
+                .forEach(agent -> agent.calls.listChanged(this));
         if (leading != null) {
             leading.shardsChanged(group);
         }

@@ -1,5 +1,9 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
@@ -104,7 +108,15 @@ class Parts implements SimulatedState.Mutation {
         return new ShardPlanner();
     }
 
-    boolean goodbyeWaitsForShards() {
+    AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
+        return new AgentState(settings, parts, output::say, output, nowNanos);
+    }
+
+    boolean lateAnswerNeedsFullView() {
+        return true;
+    }
+
+    boolean launcherHearsOfBothTimes() {
         return true;
     }
 

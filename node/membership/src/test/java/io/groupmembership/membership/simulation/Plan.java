@@ -129,7 +129,10 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
     /** Like {@link #ofLead}, or one time in ten like {@link #ofSeats}, with applications that ask for shards. */
     static Plan ofShards(long seed) {
         SplittableRandom random = new SplittableRandom(seed - ANOTHER_STREAM);
-        Plan usual = random.nextInt(10) == 0 ? ofSeats(seed) : ofLead(seed);
+        return withShards(random.nextInt(10) == 0 ? ofSeats(seed) : ofLead(seed), random);
+    }
+
+    private static Plan withShards(Plan usual, SplittableRandom random) {
         List<Fault> faults = new ArrayList<>(usual.faults);
         faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);
         faults.add(1, new Fault(Fault.Kind.SHARDS, 0, 0));
@@ -170,6 +173,22 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         }
         int nodes = random.nextBoolean() ? 5 : usual.nodes;
         return new Plan(seed, nodes, usual.clocksDrift, usual.policy, Ending.ALL_IS_WELL, List.copyOf(faults));
+    }
+
+    /** Like {@link #ofSeats}, or one time in four like {@link #ofLead}, with pods, checks, commands and shards. */
+    static Plan ofAgents(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 3 * ANOTHER_STREAM);
+        Plan usual = withShards(random.nextInt(4) == 0 ? ofLead(seed) : ofSeats(seed), random);
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.add(1, new Fault(Fault.Kind.COMMANDS, 0, 0));
+        for (int i = random.nextInt(1, 4); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.NEW_POD, random.nextLong(500, 6_000), random.nextLong()));
+        }
+        for (int i = random.nextInt(4, 16); i > 0; i--) {
+            Fault.Kind kind = Fault.OF_AGENTS.get(random.nextInt(Fault.OF_AGENTS.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        return usual.with(faults);
     }
 
     boolean isMixed() {

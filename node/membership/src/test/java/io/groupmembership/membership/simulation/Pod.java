@@ -1,5 +1,11 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.sidecar.rules.AgentState;
+import java.util.ArrayList;
+import io.groupmembership.sidecar.rules.MemberState;
+import java.util.Objects;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
@@ -24,6 +30,7 @@ final class Pod {
     final GroupKey group;
     final String name;
     final PodRules rules;
+    final Clock clock;
     private final Simulation simulation;
     private final World world;
     private boolean labelled;
@@ -31,8 +38,8 @@ final class Pod {
     /** Whose token each incarnation is. */
     private final Map<Long, Integer> lent = new HashMap<>();
 
+    private final List<PodAgent> agents = new ArrayList<>();
     private PodAgent agent;
-    private Lending lending;
     private int run;
     private boolean runs;
     private long startedNanos;
@@ -56,7 +63,7 @@ final class Pod {
         this.rules = rules;
         this.labelled = labelled;
         this.seen = now();
-        this.lending = rules.lending();
+        this.clock = simulation.memberClock();
         this.agent = newAgent();
         world.after(ASKS_EVERY, this::ask);
     }
@@ -64,22 +71,20 @@ final class Pod {
     // ---- the agent
 
     private PodAgent newAgent() {
-        lending = rules.lending();
-        return simulation.addPodAgent(this);
-    }
-
-    /** Of the machine, which all processes of the pod share. */
-    long clockNow() {
-        return agent.clockNow();
-    }
-
-    void adopted(PodAgent of, long askedNanos) {
-        if (of == agent) {
-            lending.accepted(askedNanos);
-            if (rules.looks()) {
-                lending.bound(clockNow());
-            }
+        PodAgent added = simulation.addPodAgent(this);
+        agents.add(added);
+        if (runs) {
+            added.startApplication();
         }
+        return added;
+    }
+
+    private long clockNow() {
+        return clock.at(world.now());
+    }
+
+    long startedNanos() {
+        return startedNanos;
     }
 
     /** @param goodbye whether it gets the time to say one */
@@ -90,19 +95,22 @@ final class Pod {
     }
 
     private void stopAgent(boolean goodbye) {
-        PodAgent former = agent;
-        if (former.ends) {
-            return;
+        if (!agent.ends && goodbye) {
+            agent.leave();
         }
-        former.ends = true;
-        world.tell(() -> "the agent of " + name + " ends alone");
-        if (goodbye) {
-            former.leave();
+        replace(agent);
+    }
+
+    /** The kubelet kills the agent if it still runs, and starts another. */
+    void replace(PodAgent former) {
+        if (!former.ends) {
+            former.ends = true;
+            world.tell(() -> "the agent of " + name + " ends alone");
+            world.after(2 * World.SECOND, () -> {
+                former.die();
+                agent = newAgent();
+            });
         }
-        world.after(2 * World.SECOND, () -> {
-            former.die();
-            agent = newAgent();
-        });
     }
 
     // ---- the application
@@ -114,6 +122,7 @@ final class Pod {
             startedNanos = clockNow();
             incarnation = 0;
             world.tell(() -> "run " + run + " of " + name + " begins");
+            agent.startApplication();
             report();
         }
     }
@@ -132,6 +141,7 @@ final class Pod {
             endedSeconds = clockNow() / World.SECOND;
             incarnation = 0;
             world.tell(() -> "run " + run + " of " + name + " ends");
+            agents.forEach(Agent::endApplication);
         }
     }
 
@@ -167,17 +177,13 @@ final class Pod {
 
     /** A process of kubectl exec asks the agent for the lease. */
     void exec() {
-        if (runs && agent.runs() && !agent.left && agent.heartbeat.isValid(clockNow())) {
-            laterProcessAsks(clockNow());
+        if (runs && agent.runs()) {
+            agent.tell(state -> answerTo(state, clockNow()));
         }
     }
 
-    private void laterProcessAsks(long started) {
-        if (lending.isLeftToNodes(started)) {
-            agent.join();
-        } else {
-            agent.anew();
-        }
+    private static Self answerTo(AgentState state, long started) {
+        return state.readers().open(Promises.UNNAMED, OptionalLong.of(started)).answer().orElseThrow().self();
     }
 
     long incarnation() {
@@ -187,18 +193,16 @@ final class Pod {
     /** The application asks its agent for the lease, again and again. */
     private void ask() {
         world.after(ASKS_EVERY, this::ask);
-        if (!runs || !agent.runs()) {
-            return;
+        if (runs && agent.runs()) {
+            agent.tell(state -> take(answerTo(state, startedNanos)));
         }
-        long now = clockNow();
-        boolean valid = !agent.left && agent.heartbeat.isValid(now);
-        if (valid && !lending.mayHave(startedNanos)) {
-            laterProcessAsks(startedNanos);
-            valid = false;
-        }
-        incarnation = valid ? agent.heartbeat.incarnation() : 0;
-        endNanos = now + agent.heartbeat.leftNanos(now);
+    }
+
+    private void take(Self self) {
+        boolean valid = self.state() == MemberState.MEMBER;
+        incarnation = valid ? self.incarnation() : 0;
         if (valid) {
+            endNanos = Objects.requireNonNull(self.leaseEndsNanos());
             Integer other = lent.putIfAbsent(incarnation, run);
             if (other != null && other != run) {
                 throw new Violation(
@@ -273,7 +277,12 @@ final class Pod {
         });
     }
 
-    void tellNodes() {
+    void operatorReturns() {
+        operatorAway = false;
+        tellNodes();
+    }
+
+    private void tellNodes() {
         if (!operatorAway) {
             Node node = simulation
                     .nodes()

@@ -67,10 +67,7 @@ class PodSimulationTest {
                 world.at(at + random.nextLong(World.MILLI, 28 * World.SECOND), () -> pod.label(!isCopy));
             }
             world.runUntil(FAULTS_NANOS + 10 * World.SECOND);
-            pods.forEach(pod -> {
-                pod.operatorAway = false;
-                pod.tellNodes();
-            });
+            pods.forEach(Pod::operatorReturns);
             world.runUntil(FAULTS_NANOS + 60 * World.SECOND);
             check(simulation, pods);
             checkExec(world, pods.getLast());

@@ -40,13 +40,13 @@ final class SeatTrials extends Faults {
     }
 
     void runOne() {
-        List<LeadAgent> candidates = state.view(PAYMENTS).map(GroupView::members).orElse(List.of()).stream()
+        List<Agent> candidates = state.view(PAYMENTS).map(GroupView::members).orElse(List.of()).stream()
                 .filter(member -> member.leadOrder() != 0)
                 .sorted(Comparator.comparingLong(Member::leadOrder))
                 .limit(2)
                 .map(simulation::clientOf)
                 .filter(seated::contains)
-                .map(LeadAgent.class::cast)
+                .map(Agent.class::cast)
                 .toList();
         boolean isSettled = world.now() - simulation.takeoverNanos > TAKEOVER_NANOS
                 && state.nodes().stream().allMatch(NodeRecord::live)
@@ -55,14 +55,14 @@ final class SeatTrials extends Faults {
         if (candidates.size() < 2 || !isSettled || !candidates.getFirst().knowsThatItLeads()) {
             return;
         }
-        LeadAgent leader = candidates.getFirst();
-        LeadAgent next = candidates.getLast();
+        Agent leader = candidates.getFirst();
+        Agent next = candidates.getLast();
         switch (oneOf(simulation.nodes().size() < 3 ? 4 : 9)) {
             case 0 -> {
                 if (chance(0.5)) {
-                    simulation.agents().forEach(LeadAgent::silenceStream);
+                    simulation.agents().forEach(Agent::silenceStream);
                 }
-                loseLeader(leader, next, next.hasSilentStream() ? 2 * intervalNanos : 0);
+                loseLeader(leader, next, next.calls.hasSilentStream() ? 2 * intervalNanos : 0);
             }
             case 1 -> outage();
             case 2 -> slowAnswerToJoin();
@@ -73,7 +73,7 @@ final class SeatTrials extends Faults {
         }
     }
 
-    private void loseLeader(LeadAgent leader, LeadAgent next, long moreNanos) {
+    private void loseLeader(Agent leader, Agent next, long moreNanos) {
         world.tell(() -> "trial: " + leader.name() + " is lost");
         leader.dieWithApplication();
         long boundNanos = (leaseNanos + intervalNanos + COMMITS_NANOS + moreNanos)
@@ -88,7 +88,7 @@ final class SeatTrials extends Faults {
     }
 
     /** A node dies, often the Raft leader, and may come back. The group's leader dies at some time in between. */
-    private void loseNode(LeadAgent leader, LeadAgent next) {
+    private void loseNode(Agent leader, Agent next) {
         Node node =
                 chance(0.5) && simulation.log.leader >= 0 ? simulation.nodes().get(simulation.log.leader) : anyNode();
         long afterNanos = between(0, 8 * World.SECOND);
@@ -115,7 +115,7 @@ final class SeatTrials extends Faults {
     }
 
     /** Without the dead node's seat, one seat hears the leader and one does not. */
-    private void loseNodeAndLink(LeadAgent leader) {
+    private void loseNodeAndLink(Agent leader) {
         List<Node> holders = holders(leader);
         simulation.checks.excused.add(leader);
         crash(holders.getFirst(), 18 * World.SECOND);
@@ -127,7 +127,7 @@ final class SeatTrials extends Faults {
         });
     }
 
-    private void failLinksInTurn(LeadAgent leader) {
+    private void failLinksInTurn(Agent leader) {
         List<Node> holders = holders(leader);
         cutBothFor(holders.getFirst(), leader, 2 * leaseNanos);
         world.after(2 * leaseNanos + intervalNanos, () -> cutBothFor(holders.getLast(), leader, 2 * leaseNanos));
@@ -158,7 +158,7 @@ final class SeatTrials extends Faults {
     }
 
     /** The machine of the leader is as overloaded as those of the nodes. */
-    private void starveMonitors(LeadAgent leader) {
+    private void starveMonitors(Agent leader) {
         simulation.nodes().forEach(node -> node.heartbeats.lateNanos = intervalNanos * 7 / 10);
         world.after(2 * intervalNanos, () -> pause(leader, false, Math.min(3 * leaseNanos, 2 * World.SECOND)));
         world.after(6 * World.SECOND, () -> simulation.nodes().forEach(node -> node.heartbeats.lateNanos = 0));

@@ -36,10 +36,9 @@ final class ShardChecks {
         return handovers;
     }
 
-    private List<ShardAgent> agentsOf(GroupKey group) {
+    private List<Agent> agentsOf(GroupKey group) {
         return simulation.agents().stream()
                 .filter(agent -> agent.group.equals(group))
-                .flatMap(agent -> agent.shards.stream())
                 .toList();
     }
 
@@ -67,8 +66,8 @@ final class ShardChecks {
 
     /** One owner for each key, and growing tokens. Under another count, any two shards may share keys. */
     void begins(ShardWorker worker, Grant grant, int count) {
-        GroupKey group = worker.shards.agent.group;
-        for (ShardAgent agent : agentsOf(group)) {
+        GroupKey group = worker.agent.group;
+        for (Agent agent : agentsOf(group)) {
             for (ShardWorker rival : agent.workers) {
                 rival.work.forEach((other, work) -> {
                     boolean overlaps = other.shard() == grant.shard() || work.count() != count;
@@ -110,7 +109,7 @@ final class ShardChecks {
         int room = 0;
         int most = 0;
         int leastWithRoom = Integer.MAX_VALUE;
-        for (ShardAgent agent : agentsOf(group)) {
+        for (Agent agent : agentsOf(group)) {
             int shards = agent.workers.stream()
                     .mapToInt(worker -> (int) worker.work.values().stream()
                             .filter(worker::isWorking)
@@ -136,10 +135,10 @@ final class ShardChecks {
         return Optional.empty();
     }
 
-    private static boolean takes(ShardAgent shards, MembershipState state) {
-        return shards.agent.believes()
-                && shards.workers.stream().anyMatch(worker -> worker.alive)
-                && shards.agent
+    private static boolean takes(Agent agent, MembershipState state) {
+        return agent.hasValidLease()
+                && agent.workers.stream().anyMatch(worker -> worker.alive)
+                && agent
                         .memberIn(state)
                         .map(Member::eligibility)
                         .filter(own -> !own.drained() && !own.unready())

@@ -26,12 +26,13 @@ final class ShardFaults extends Faults {
                 List.of(new Command.Move(heir.heartbeat.incarnation(), List.of(oneOf(MAX_COUNT), oneOf(3)))))));
     }
 
-    private void aWorker(Consumer<ShardWorker.Reader> what) {
-        anyMember(client -> ((LeadAgent) client).shards.ifPresent(agent -> {
-            if (agent.workers.get(oneOf(agent.workers.size())) instanceof ShardWorker.Reader reader && reader.runs()) {
+    private void aWorker(Consumer<ShardReader> what) {
+        anyMember(client -> {
+            List<ShardWorker> workers = ((Agent) client).workers;
+            if (!workers.isEmpty() && workers.get(oneOf(workers.size())) instanceof ShardReader reader && reader.runs()) {
                 what.accept(reader);
             }
-        }));
+        });
     }
 
     void pauseWorker() {
@@ -47,7 +48,7 @@ final class ShardFaults extends Faults {
                 worker.die();
             }
             world.after(mostly(World.MILLI, 4 * World.SECOND), () -> {
-                if (!worker.shards.agent.left) {
+                if (!worker.agent.left) {
                     worker.start();
                 }
             });

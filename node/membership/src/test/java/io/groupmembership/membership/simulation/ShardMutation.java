@@ -68,9 +68,9 @@ record ShardMutation(String name, String property, Parts parts) {
                         return World.SECOND;
                     }
                 }),
-                new ShardMutation("a goodbye does not wait", TWO_OWNERS, new Parts() {
+                inTheAgent("a goodbye does not wait", now -> new Ownership(now) {
                     @Override
-                    boolean goodbyeWaitsForShards() {
+                    public boolean isHeld(long nowNanos) {
                         return false;
                     }
                 }),

@@ -20,7 +20,7 @@ public final class Simulate {
     private long minutes;
     private long story = -1;
     private List<LongFunction<Plan>> kinds =
-            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed);
+            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed, Plan::ofAgents);
 
     private Simulate() {}
 
@@ -54,9 +54,10 @@ public final class Simulate {
                         case "seats" -> List.of(Plan::ofSeats);
                         case "shards" -> List.of(Plan::ofShards);
                         case "mixed" -> List.of(Plan::ofMixed);
+                        case "agents" -> List.of(Plan::ofAgents);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats, shards or mixed");
+                                    "--only must be membership, lead, commands, seats, shards, mixed or agents");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -30,6 +30,10 @@ final class Simulation {
 
     private static final int NODE_PLACES = 8;
     private static final int MAX_CLIENTS = 64;
+
+    /** Each agent of a pod has a place of its own. */
+    private static final int ROOM_FOR_PODS = 12;
+
     private static final long FAULTS_NANOS = Plan.FAULTS_MILLIS * World.MILLI;
     private static final long SETTLED_NANOS = 30 * World.SECOND;
     private static final long CALM_NANOS = 32 * World.SECOND;
@@ -72,10 +76,12 @@ final class Simulation {
     /** Are told who suspects. */
     final List<Consumer<Node>> whenSuspected = new ArrayList<>();
 
+    final List<Pod> pods = new ArrayList<>();
+
     private final int mostClients;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
-    private final List<LeadAgent> agents = new ArrayList<>();
+    private final List<Agent> agents = new ArrayList<>();
     private boolean healed;
     private Optional<Node> lame = Optional.empty();
 
@@ -280,6 +286,10 @@ final class Simulation {
         return new Clock(world.between(0, 1_000_000 * World.SECOND), rate, stops);
     }
 
+    Clock memberClock() {
+        return clock(parts.memberClockStops());
+    }
+
     List<Node> nodes() {
         return nodes;
     }
@@ -288,7 +298,7 @@ final class Simulation {
         return clients;
     }
 
-    List<LeadAgent> agents() {
+    List<Agent> agents() {
         return agents;
     }
 
@@ -320,15 +330,16 @@ final class Simulation {
 
     /** @param number tells it from all others, and all that is chance about it comes from that */
     Optional<Client> addClient(long number, GroupKey group, String memberId) {
-        if (clients.size() >= mostClients) {
+        // the names of pods are protected by their identities
+        if (clients.size() >= mostClients - ROOM_FOR_PODS * pods.size() || pods.stream().anyMatch(pod -> pod.name.equals(memberId))) {
             return Optional.empty();
         }
         int place = NODE_PLACES + clients.size();
-        Clock clock = clock(parts.memberClockStops());
+        Clock clock = memberClock();
         Client client = hasApplications
-                ? new LeadAgent(this, place, number, group, memberId, clock)
+                ? new Agent(this, place, number, group, memberId, clock)
                 : new Client(this, place, number, group, memberId, clock);
-        if (client instanceof LeadAgent agent) {
+        if (client instanceof Agent agent) {
             agents.add(agent);
         }
         clients.add(client);
@@ -338,12 +349,13 @@ final class Simulation {
 
     /** A new agent of a pod, on the pod's machine. Its number is one that makes it have a lease. */
     PodAgent addPodAgent(Pod pod) {
-        long number = 1;
+        long number = world.between(0, Long.MAX_VALUE / 2);
         while (new SplittableRandom(number).nextInt(10) == 0 || isTaken(number)) {
             number++;
         }
-        PodAgent agent = new PodAgent(this, NODE_PLACES + clients.size(), number, pod, new Clock(0, 1, false));
+        PodAgent agent = new PodAgent(this, NODE_PLACES + clients.size(), number, pod);
         clients.add(agent);
+        agents.add(agent);
         agent.start();
         return agent;
     }

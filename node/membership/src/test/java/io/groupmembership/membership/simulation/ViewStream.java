@@ -1,5 +1,9 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.Following;
+import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
@@ -13,37 +17,31 @@ final class ViewStream {
     private static final long BARRIER_NANOS = 5 * World.SECOND;
     private static final long SILENCE_NANOS = 45 * World.SECOND;
 
-    /**
-     * What an event says to one member.
-     *
-     * @param own its entry, if the event has one
-     * @param gone why it is not in the view; empty if it is
-     */
-    record Event(long view, boolean leads, Optional<Member> own, Optional<LeaveReason> gone) {}
-
     final Node node;
+    final Following following;
 
     private final World world;
-    private final LeadAgent agent;
+    private final Agent agent;
     private final long incarnation;
     private long position;
     private long lastArrivalNanos;
     private boolean silent;
     private boolean closed;
 
-    ViewStream(Simulation simulation, LeadAgent agent, Node node, long knownView) {
+    ViewStream(Simulation simulation, Agent agent, Node node, Errand.Follow errand) {
         this.world = simulation.world;
         this.agent = agent;
         this.node = node;
-        this.incarnation = agent.heartbeat.incarnation();
-        this.position = knownView;
+        this.incarnation = errand.incarnation();
+        this.following = errand.following();
+        this.position = errand.after().orElse(-1);
     }
 
     void open() {
         long limitNanos = node.alive ? 2 * BARRIER_NANOS : World.MILLI;
         world.timer(agent, world.now() + limitNanos, () -> {
             if (!silent && !node.streams.contains(this)) {
-                agent.broke(this);
+                agent.calls.broke(this);
             }
         });
         world.message(agent.place, node.place, node, () -> begin(world.now() + BARRIER_NANOS));
@@ -59,7 +57,7 @@ final class ViewStream {
         } else if (world.now() < untilNanos) {
             world.timer(node, world.now() + 100 * World.MILLI, () -> begin(untilNanos));
         } else {
-            arrive(() -> agent.broke(this));
+            arrive(() -> agent.calls.broke(this));
         }
     }
 
@@ -73,34 +71,47 @@ final class ViewStream {
             world.timer(node, world.now() + RETRANSMIT_NANOS, this::flush);
             return;
         }
-        List<Event> events = node.state
+        List<GroupEvent> events = node.state
                 .changesSince(agent.group, position)
                 .map(changes -> changes.stream().map(this::event).toList())
                 .orElseGet(() -> List.of(wholeView(view)));
         position = view;
-        events.forEach(event -> arrive(() -> agent.received(this, event)));
+        events.forEach(event -> arrive(() -> agent.calls.received(this, event)));
     }
 
-    private Event event(ViewChange change) {
-        return new Event(
+    private GroupEvent event(ViewChange change) {
+        return event(
+                false,
                 change.view(),
-                change.leader().equals(Optional.of(agent.memberId)),
-                Stream.concat(change.joined().stream(), change.amended().stream())
-                        .filter(this::isOwn)
-                        .findFirst(),
+                change.leader(),
+                Stream.concat(change.joined().stream(), change.amended().stream()).filter(this::isOwn).findFirst(),
                 change.left().stream()
                         .filter(left -> isOwn(left.member()))
-                        .map(ViewChange.Left::reason)
+                        .map(left -> left.reason().word())
                         .findFirst());
     }
 
-    private Event wholeView(long view) {
-        Optional<Member> own = node.state.member(agent.group, agent.memberId).filter(this::isOwn);
-        return new Event(
+    private GroupEvent wholeView(long view) {
+        return event(
+                true,
                 view,
-                node.state.leader(agent.group).filter(this::isOwn).isPresent(),
-                own,
-                own.isPresent() ? Optional.empty() : Optional.of(LeaveReason.EVICTED));
+                node.state.leader(agent.group).map(Member::memberId),
+                node.state.member(agent.group, agent.memberId),
+                Optional.empty());
+    }
+
+    private GroupEvent event(
+            boolean full, long view, Optional<String> leader, Optional<Member> listed, Optional<String> leftReason) {
+        Optional<Member> own = listed.filter(this::isOwn);
+        return new GroupEvent(
+                full,
+                view,
+                leader.orElse(null),
+                listed.map(Member::incarnation).orElse(0L),
+                leftReason.orElse(null),
+                own.map(one -> new GroupEvent.Lead(one.eligibility().drained(), !one.eligibility().unready(), one.leadOrder()))
+                        .orElse(null),
+                own.filter(one -> one.spec().metadata().containsKey(PodRun.METADATA)).isPresent());
     }
 
     private boolean isOwn(Member member) {
@@ -116,7 +127,7 @@ final class ViewStream {
     void silence() {
         if (!silent) {
             silent = true;
-            world.timer(agent, world.now() + SILENCE_NANOS, () -> agent.broke(this));
+            world.timer(agent, world.now() + SILENCE_NANOS, () -> agent.calls.broke(this));
         }
     }
 
@@ -129,7 +140,7 @@ final class ViewStream {
         if (world.chance(0.5)) {
             silence();
         } else {
-            arrive(() -> agent.broke(this));
+            arrive(() -> agent.calls.broke(this));
         }
     }
 

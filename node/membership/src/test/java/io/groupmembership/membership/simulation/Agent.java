@@ -1,0 +1,418 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.membership.Command;
+import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.sidecar.rules.Commands;
+import java.util.function.Consumer;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.protocol.Limits;
+import java.util.List;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.sidecar.rules.MemberState;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.rules.PerShard;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
+import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.Signal;
+import java.util.SplittableRandom;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.protocol.lease.StreamLag;
+import java.util.UUID;
+import io.groupmembership.membership.Command.Amendment;
+
+/**
+ * The shipped agent. Its {@link AgentState} decides everything; this class stands for its threads, its local API and its
+ * processes, and {@link AgentCalls} for its connections. Like those threads, it asks the state again only if the version
+ * has changed or the time has come.
+ */
+class Agent extends Client implements Life.Links, Remarks {
+    private static final int MAX_ROUNDS = 200;
+
+    final AgentOptions options;
+    final AgentState state;
+    final AgentCalls calls;
+    final List<Application> applications = new ArrayList<>();
+    final List<ShardWorker> workers = new ArrayList<>();
+
+    private final Simulation simulation;
+    private final World world;
+
+    /** Those whose processes may live. */
+    private final List<Launcher> launchers = new ArrayList<>();
+
+    /** The open requests of the local API. Each answers if it can, and returns whether it is over. */
+    private final List<BooleanSupplier> requests = new ArrayList<>();
+
+    private long dueNanos = Long.MAX_VALUE;
+    private boolean healthy = true;
+    private boolean applicationRuns;
+
+    Agent(Simulation simulation, int place, long number, GroupKey group, String memberId, Clock clock) {
+        this(simulation, place, number, group, memberId, clock, Optional.empty());
+    }
+
+    /** @param ofPod present in a pod */
+    Agent(
+            Simulation simulation,
+            int place,
+            long number,
+            GroupKey group,
+            String memberId,
+            Clock clock,
+            Optional<Lending> ofPod) {
+        super(simulation, place, number, group, memberId, clock);
+        this.simulation = simulation;
+        this.world = simulation.world;
+        options = AgentOptions.draw(simulation, this, ofPod.isPresent());
+        state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
+        calls = new AgentCalls(simulation, this);
+        if (simulation.hasApplications) {
+            addApplications(new SplittableRandom(~number));
+        }
+    }
+
+    private AgentParts parts(Lending lending) {
+        return new AgentParts(Machine.UNKNOWN, new SplittableRandom(number + 4)) {
+            @Override
+            protected UUID instance() {
+                return newInstance();
+            }
+
+            @Override
+            protected Candidacy candidacy(long incarnation, Candidacy.Role role) {
+                return simulation.newCandidacy(incarnation, role, Agent.this::clockNow);
+            }
+
+            @Override
+            protected Ownership ownership(long nowNanos) {
+                return simulation.parts.ownership(nowNanos);
+            }
+
+            @Override
+            protected StreamLag streamLag(long nowNanos) {
+                return simulation.parts.streamLag(nowNanos);
+            }
+
+            @Override
+            protected CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
+                return simulation.parts.deadline(promiseEndsNanos, time);
+            }
+
+            @Override
+            protected Lending lending() {
+                return lending;
+            }
+        };
+    }
+
+    /** Beside a command, only a reader with a name is protected. */
+    private void addApplications(SplittableRandom random) {
+        List<Application.Kind> kinds = List.of(Application.Kind.values());
+        if (options.isPod() && options.whileLeader().isPresent()) {
+            applications.add(new PodLauncher(simulation, this));
+        } else if (!options.hasDeadlines()) {
+            applications.add(new Application(simulation, this, kinds.get(random.nextInt(3)), true));
+        }
+        if (options.hasDeadlines() || random.nextInt(3) == 0) {
+            Application.Kind kind = kinds.get(random.nextInt(options.hasCommand() ? 1 : 0, 3));
+            applications.add(new Application(simulation, this, kind, options.isPod()));
+        }
+        if (options.perShard().isPresent()) {
+            workers.add(new ShardWorker(simulation, this, PerShard.MAX_SHARDS));
+        } else if (simulation.hasShards && hasLease() && options.whileLeader().isEmpty()) {
+            int capacity = random.nextInt(5) == 0 ? 2 : Limits.SHARDS;
+            for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
+                workers.add(new ShardReader(simulation, this, capacity, random.nextInt(5) > 0));
+            }
+        }
+    }
+
+    @Override
+    void start() {
+        applications.forEach(Application::die);
+        workers.forEach(ShardWorker::die);
+        applications.stream().filter(one -> !one.isMain).forEach(Application::start);
+        if (!options.isPod() && (!options.hasCommand() || options.hasDeadlines())) {
+            startApplication();
+        }
+        tell(agent -> agent.life().begin(this));
+        if (options.isLeased() && !hasLease()) {
+            pretendToHaveALease();
+        }
+    }
+
+    private void pretendToHaveALease() {
+        world.timer(this, world.now() + World.SECOND / 2, this::pretendToHaveALease);
+        tell(agent -> agent.confirmed(agent.now().incarnation(), clockNow() + World.SECOND, DatagramPath.UDP));
+    }
+
+    // ---- the threads
+
+    /** Call this on one of the agent's threads. */
+    void tell(Consumer<AgentState> input) {
+        if (!alive) {
+            return;
+        }
+        long version = state.version();
+        state.at(clockNow());
+        input.accept(state);
+        if (state.version() != version) {
+            settle();
+        }
+    }
+
+    /** An input from another process of its machine. */
+    void tellIn(long nanos, Consumer<AgentState> input) {
+        world.timer(this, world.now() + nanos, () -> tell(input));
+    }
+
+    private void settle() {
+        long version = -1;
+        for (int round = 0; alive && version != state.version(); round++) {
+            if (round == MAX_ROUNDS) {
+                throw new Violation("busy: the threads of " + name() + " keep waking each other");
+            }
+            version = state.version();
+            state.at(clockNow());
+            calls.sendWhatIsDue();
+            requests.removeIf(BooleanSupplier::getAsBoolean);
+            if (state.check().isDue()) {
+                tellIn(world.between(World.MILLI, 50 * World.MILLI), agent -> agent.check().checked(failure()));
+            }
+            while (alive && state.commands().next().map(this::carryOut).isPresent()) {
+                state.at(clockNow());
+                version = -1;
+            }
+        }
+        Self self = state.now();
+        instance = self.instance();
+        left = self.state() == MemberState.LEFT;
+        wakeAt(Math.max(world.now() + 1, clock.trueTimeOf(clockNow() + state.waitNanos())));
+    }
+
+    private void wakeAt(long trueNanos) {
+        if (trueNanos < dueNanos) {
+            dueNanos = trueNanos;
+            world.timer(this, trueNanos, () -> {
+                if (dueNanos == trueNanos) {
+                    dueNanos = Long.MAX_VALUE;
+                    settle();
+                }
+            });
+        }
+    }
+
+    // ---- the output
+
+    @Override
+    public void say(String text) {
+        world.tell(() -> name() + ": " + text);
+        if (state.leaseEnd().filter(endNanos -> endNanos - clockNow() <= 0).isPresent()) {
+            throw new Violation("output: " + name() + " says '" + text + "' before it says that it is fenced");
+        }
+    }
+
+    @Override
+    public void sayAtTimes(String text) {
+        say(text);
+    }
+
+    // ---- the membership
+
+    @Override
+    public void adopt(long incarnation, Optional<HeartbeatKey> key) {
+        if (heartbeat.adopt(incarnation)) {
+            simulation.checks.adopted(this);
+        }
+    }
+
+    @Override
+    public void end() {
+        heartbeat.end();
+    }
+
+    @Override
+    public void repeat(Joining.Request join) {
+        calls.repeat(join);
+    }
+
+    @Override
+    MemberSpec described(MemberSpec spec) {
+        return switch (options.role()) {
+            case UNCHECKED -> spec;
+            case LEADS_WHEN_READY -> spec.leadingWhenReady();
+            case STANDS_BY -> simulation.parts.nodesKnowStandbys() ? spec.standingBy() : spec.leadingWhenReady();
+        };
+    }
+
+    /** What a node does with a request of this agent. */
+    void serve(Node node, Command command, Consumer<Optional<Result>> answer) {
+        simulation.raft.propose(node, command, result -> answer.accept(Optional.of(result)));
+    }
+
+    @Override
+    void heardOf(long incarnation, long view, long intervalNanos) {
+        tell(agent -> agent.heardOf(incarnation, view, intervalNanos));
+    }
+
+    @Override
+    void granted(Address from, long view, long leaseNanos) {
+        if (!hasLease()) {
+            return;
+        }
+        tell(agent -> {
+            agent.heardOf(from.incarnation(), view, 0);
+            agent.application().granted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
+            agent.confirmed(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
+        });
+    }
+
+    @Override
+    boolean believes() {
+        return super.believes() || hasValidLease();
+    }
+
+    final boolean hasValidLease() {
+        return alive && hasLease() && state.leaseEnd().filter(endNanos -> endNanos - clockNow() > 0).isPresent();
+    }
+
+    boolean knowsThatItLeads() {
+        return hasValidLease() && state.now().leads();
+    }
+
+    void repeatJoin() {
+        tell(agent -> agent.life().askForKey());
+    }
+
+    void silenceStream() {
+        calls.silenceStream();
+    }
+
+    // ---- the local API
+
+    /** When the application's present run began, if others start it. */
+    OptionalLong startedNanos() {
+        return OptionalLong.empty();
+    }
+
+    /** Call this within {@link #tell}. */
+    void hold(BooleanSupplier request) {
+        requests.add(request);
+        world.timer(this, world.now(), this::settle);
+    }
+
+    /** An application asks for no more work. */
+    void drainItself() {
+        long incarnation = heartbeat.incarnation();
+        ask(calls.amend(incarnation, new Amendment.Drained(true)), result -> {
+            if (result instanceof Result.Amended && incarnation == heartbeat.incarnation()) {
+                tell(AgentState::stepDown);
+            }
+        });
+    }
+
+    // ---- the application
+
+    boolean applicationRuns() {
+        return applicationRuns;
+    }
+
+    void startApplication() {
+        applicationRuns = true;
+        applications.stream().filter(one -> one.isMain).forEach(Application::start);
+        workers.forEach(ShardWorker::start);
+    }
+
+    void endApplication() {
+        applicationRuns = false;
+        applications.stream().filter(one -> one.isMain).forEach(Application::die);
+        workers.forEach(ShardWorker::die);
+    }
+
+    void setHealthy(boolean isHealthy) {
+        healthy = isHealthy;
+    }
+
+    private Optional<String> failure() {
+        return healthy && applicationRuns ? Optional.empty() : Optional.of("it hangs");
+    }
+
+    List<Leader> leaders() {
+        List<Leader> all = new ArrayList<>(applications);
+        all.addAll(launchers);
+        return all;
+    }
+
+    private Commands.Order carryOut(Commands.Order order) {
+        switch (order) {
+            case Commands.Order.Start start -> launch(start);
+            case Commands.Order.Exit exit -> {
+                world.tell(() -> name() + " exits with " + exit.code());
+                die();
+            }
+        }
+        return order;
+    }
+
+    private void launch(Commands.Order.Start start) {
+        long token = Long.parseLong(start.variables().getOrDefault("GM_FENCING_TOKEN", "0"));
+        Launcher launcher = new Launcher(
+                simulation,
+                this,
+                options.whileLeader().isPresent() ? token : 0,
+                start.times(),
+                status -> tellIn(world.delay(), _ -> start.run().reported(status)));
+        launchers.add(launcher);
+        launcher.whenEnded(() -> launchers.remove(launcher));
+        start.run().started(launcher);
+        if (options.whileLeader().isPresent()) {
+            simulation.leadChecks.told(launcher);
+        } else if (options.perShard().isPresent()) {
+            Grant grant = new Grant(Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD"))), token);
+            int count = Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD_COUNT")));
+            workers.getFirst().begin(grant, count, Long.MAX_VALUE);
+            launcher.whenEnded(() -> workers.getFirst().work.remove(grant));
+        } else {
+            startApplication();
+            launcher.whenEnded(this::endApplication);
+        }
+    }
+
+    /** The first process of one of its commands exits. */
+    void crashCommand() {
+        launchers.stream().findFirst().ifPresent(Launcher::exit);
+    }
+
+    // ---- the end
+
+    @Override
+    void dieWithApplication() {
+        List.copyOf(launchers).forEach(Launcher::kill);
+        applications.forEach(Application::die);
+        endApplication();
+        die();
+    }
+
+    @Override
+    void leave() {
+        wants = false;
+        tellIn(0, agent -> agent.commands().signalled(Signal.TERM));
+    }
+}

@@ -1,0 +1,348 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.AgentState;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.groupmembership.membership.Command;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.sidecar.rules.Joining;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.groupmembership.protocol.PodRun;
+import java.util.function.Predicate;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.sidecar.rules.Repeated;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.protocol.lease.Candidacy.Step;
+
+/** The connections of an {@link Agent} to the nodes, with their time limits. */
+final class AgentCalls {
+    private static final long CONNECT_NANOS = World.SECOND;
+    private static final long JOIN_NANOS = 10 * World.SECOND;
+    private static final long REQUEST_NANOS = 2 * World.SECOND;
+
+    /** The HTTP status of a request that the node does not put into the log. */
+    private static final int NOT_YET = 425;
+
+    private static final int UNAVAILABLE = 503;
+
+    /** @param status 0 if no answer came */
+    private record Reply(int status, Optional<Result> result, boolean wasConnected) {}
+
+    private final Simulation simulation;
+    private final World world;
+    private final Agent agent;
+    private Node node;
+    private @Nullable ViewStream stream;
+
+    /** The incarnation whose lists of shards it follows, and at which node; 0 if it follows none. */
+    private long listing;
+
+    private Node listed;
+
+    /** For a mutation. */
+    private long skippedView;
+
+    AgentCalls(Simulation simulation, Agent agent) {
+        this.simulation = simulation;
+        this.world = simulation.world;
+        this.agent = agent;
+        node = anyNode();
+        listed = node;
+    }
+
+    private Node anyNode() {
+        return simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
+    }
+
+    private void tryAnotherIf(boolean failed, Node at) {
+        List<Node> nodes = simulation.nodes();
+        if (failed && at.equals(node) && nodes.size() > 1) {
+            node = nodes.get((at.place + 1 + world.random.nextInt(nodes.size() - 1)) % nodes.size());
+        }
+    }
+
+    void sendWhatIsDue() {
+        AgentState state = agent.state;
+        state.life().next().ifPresent(this::run);
+        state.life().lead().next().ifPresent(request -> sendStep(request.incarnation(), request.content()));
+        state.shards().nextStream().ifPresent(this::followLists);
+        state.shards().reports().next().ifPresent(report -> {
+            world.tell(() -> agent.name() + " sends " + report.content());
+            send(
+                    state.shards().reports(),
+                    new Command.ReportShards(
+                            agent.group,
+                            agent.memberId,
+                            report.incarnation(),
+                            report.content().capacity(),
+                            report.content().released()));
+        });
+    }
+
+    private void run(Errand errand) {
+        switch (errand) {
+            case Errand.ChooseAddress choose ->
+                agent.tellIn(0, _ -> choose.joining().chose(new Addresses("", "", "", false)));
+            case Errand.AskApplication _ -> agent.tellIn(0, state -> state.life().applicationAsked(Optional.empty()));
+            case Errand.Join join -> join(join.joining(), join.request());
+            case Errand.Follow follow -> follow(follow);
+            case Errand.SayGoodbye goodbye -> sayGoodbye(goodbye);
+            case Errand.End _ -> agent.wants = false;
+        }
+    }
+
+    // ---- requests
+
+    /**
+     * Returns how to abort the call.
+     *
+     * @param taker returns whether to try another node
+     */
+    private Runnable call(Command command, long limitNanos, Predicate<Reply> taker) {
+        Node at = node;
+        boolean connects = at.alive && world.reaches(agent.place, at.place) && world.reaches(at.place, agent.place);
+        AtomicBoolean over = new AtomicBoolean();
+        Consumer<Reply> finish = reply -> {
+            if (!over.getAndSet(true)) {
+                agent.tell(_ -> tryAnotherIf(taker.test(reply), at));
+            }
+        };
+        Runnable fail = () -> finish.accept(new Reply(0, Optional.empty(), connects));
+        world.timer(agent, world.now() + (connects ? limitNanos : Math.min(limitNanos, CONNECT_NANOS)), fail);
+        if (connects) {
+            deliver(at, command, reply -> world.message(at.place, agent.place, agent, () -> finish.accept(reply)));
+        }
+        return () -> world.timer(agent, world.now(), fail);
+    }
+
+    private void deliver(Node at, Command command, Consumer<Reply> back) {
+        world.message(agent.place, at.place, at, () -> {
+            if (at.accepts(command)) {
+                agent.serve(at, command, result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true)));
+            } else {
+                back.accept(new Reply(UNAVAILABLE, Optional.empty(), true));
+            }
+        });
+    }
+
+    /** An earlier attempt may wait in the socket of a paused node. */
+    private void maybeAgainLater(Runnable request) {
+        if (world.chance(0.5)) {
+            world.after(world.between(0, 25 * World.SECOND), request);
+        }
+    }
+
+    private void send(Repeated<?> repeated, Command command) {
+        Runnable _ = call(command, REQUEST_NANOS, reply -> {
+            repeated.answered(Optional.of("no answer").filter(_ -> reply.result.isEmpty()));
+            return reply.result.isEmpty();
+        });
+        maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
+    }
+
+    Command amend(long incarnation, Amendment amendment) {
+        return new Command.Amend(agent.group, agent.memberId, OptionalLong.of(incarnation), List.of(amendment));
+    }
+
+    // ---- the lead
+
+    private void sendStep(long incarnation, Step step) {
+        world.tell(() -> agent.name() + " sends " + step);
+        switch (step) {
+            case Step.GiveUp up -> giveUp(incarnation, up.token());
+            case Step.Report report -> send(agent.state.life().lead(), amend(incarnation, new Amendment.Ready(report.ready())));
+            default -> send(agent.state.life().lead(), amend(incarnation, new Amendment.Leads(true)));
+        }
+    }
+
+    private void giveUp(long incarnation, long token) {
+        Repeated<Step> lead = agent.state.life().lead();
+        switch (simulation.releases) {
+            // without a key, because the nodes forget keys
+            case CURRENT -> send(lead, amend(incarnation, new Amendment.GivesUp(token)));
+            case OLD_NODES -> {
+                Command command = amend(incarnation, new Amendment.Leads(false));
+                if (simulation.parts.oldRequestHasKey()) {
+                    simulation.log.setKey(command, new Request.IdempotencyKey(agent.number, token, 0));
+                }
+                send(lead, command);
+            }
+            case OLD_AGENTS -> {
+                Node at = anyNode();
+                Runnable request = () -> world.message(
+                        agent.place, at.place, at, () -> at.oldAgentGivesUp(agent.group, agent.memberId, incarnation));
+                request.run();
+                maybeAgainLater(request);
+                agent.tellIn(REQUEST_NANOS, _ -> lead.answered(Optional.of("no answer")));
+            }
+        }
+    }
+
+    // ---- joining and leaving
+
+    private Command command(Joining.Request join) {
+        Map<String, String> metadata = agent.isPod()
+                ? Map.of(PodRun.POD_UID, agent.memberId, PodRun.ASKED, Long.toString(join.askedNanos() / World.SECOND))
+                : Map.of();
+        Long replaces = join.replaces();
+        return agent.joinOf(
+                Objects.requireNonNull(join.instance()),
+                metadata,
+                replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces));
+    }
+
+    void repeat(Joining.Request join) {
+        deliver(node, command(join), _ -> {});
+    }
+
+    private void join(Joining joining, Joining.Request request) {
+        agent.state.life().lane().abortsBy(call(command(request), JOIN_NANOS, reply -> {
+            if (reply.status == 0) {
+                return joining.unanswered("no answer", reply.wasConnected);
+            }
+            return switch (reply.result.map(joins -> ((Result.Joins) joins).results().getFirst()).orElse(null)) {
+                case Result.Joined in -> {
+                    simulation.checks.answered(in.incarnation(), Objects.requireNonNull(request.instance()));
+                    accept(joining, in);
+                    yield false;
+                }
+                case Result.Revoked _ -> refuse(joining, 202, null);
+                case Result.Refused no when no.reason() == Result.Refusal.OTHER_INSTANCE ->
+                    refuse(joining, 409, no.number());
+                case Result.Refused no when no.reason() == Result.Refusal.MEMBERSHIP_ENDED -> refuse(joining, 409, null);
+                case null, default -> refuse(joining, reply.status == NOT_YET ? NOT_YET : UNAVAILABLE, null);
+            };
+        }));
+    }
+
+    private void accept(Joining joining, Result.Joined in) {
+        if (simulation.parts.repeatedJoinSkipsViews() && in.incarnation() == agent.heartbeat.incarnation()) {
+            skippedView = in.view();
+        }
+        joining.accepted(
+                new JoinResponse(
+                        agent.group.namespace(),
+                        agent.group.name(),
+                        agent.memberId,
+                        in.incarnation(),
+                        in.view(),
+                        in.monitor(),
+                        new JoinResponse.Lease(in.intervalMillis(), in.misses()),
+                        // simulated datagrams need no key
+                        new JoinResponse.Heartbeat("", null, null)),
+                in.created() || !simulation.parts.lateAnswerNeedsFullView());
+    }
+
+    private static boolean refuse(Joining joining, int status, @Nullable Long living) {
+        Problem problem = new Problem(
+                Problem.TYPE_PREFIX + "unavailable", "", status, "status " + status, null, living);
+        return joining.refused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
+    }
+
+    private void sayGoodbye(Errand.SayGoodbye errand) {
+        Self self = errand.request().self();
+        OptionalLong incarnation = OptionalLong.of(self.incarnation());
+        world.tell(() -> agent.name() + " says " + errand.request().kind());
+        Command command = switch (errand.request().kind()) {
+            case WITHDRAW -> new Command.Withdraw(agent.group, agent.memberId, self.instance());
+            case LEAVE -> new Command.Leave(agent.group, agent.memberId, incarnation);
+            case REVOKE, REVOKE_RUNNING -> new Command.Revoke(agent.group, agent.memberId, incarnation);
+            case DRAIN -> amend(self.incarnation(), new Amendment.Drained(true));
+        };
+        Runnable _ = call(command, errand.limit().toNanos(), reply -> errand.leaving()
+                .answered(reply.result.filter(Result.Revoked.class::isInstance).isPresent() ? 202 : reply.status, ""));
+        maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
+    }
+
+    // ---- the stream of views
+
+    private void follow(Errand.Follow errand) {
+        ViewStream opened = new ViewStream(simulation, agent, node, errand);
+        stream = opened;
+        opened.open();
+        agent.state.life().lane().abortsBy(() -> world.timer(agent, world.now(), () -> broke(opened)));
+    }
+
+    void received(ViewStream from, GroupEvent event) {
+        if (!from.equals(stream)) {
+            return;
+        }
+        GroupEvent seen = event.view() > skippedView || event.leftReason() != null
+                ? event
+                : new GroupEvent(event.full(), event.view(), null, event.listed(), null, null, false);
+        agent.tell(_ -> {
+            from.following.progressed();
+            if (!from.following.received(seen)) {
+                end(from);
+            }
+        });
+    }
+
+    void broke(ViewStream broken) {
+        if (broken.equals(stream)) {
+            agent.tell(_ -> end(broken));
+        }
+    }
+
+    private void end(ViewStream ended) {
+        ended.close();
+        stream = null;
+        tryAnotherIf(ended.following.ended(0, Optional.empty()), ended.node);
+    }
+
+    boolean hasSilentStream() {
+        return stream != null && stream.isSilent();
+    }
+
+    void silenceStream() {
+        if (stream != null) {
+            stream.silence();
+        }
+    }
+
+    // ---- the lists of shards. They come from one node at once, and now and then from any other, which may lag behind
+
+    private void followLists(long incarnation) {
+        listing = incarnation;
+        agent.state.shards().lane().abortsBy(() -> {
+            listing = 0;
+            agent.tellIn(0, state -> state.shards().streamEnded(Optional.empty(), false));
+        });
+        fetchList(incarnation);
+    }
+
+    private void fetchList(long incarnation) {
+        if (listing == incarnation) {
+            world.timer(agent, world.now() + world.between(World.SECOND / 2, 2 * World.SECOND), () -> fetchList(incarnation));
+            Node any = anyNode();
+            listed = world.chance(0.3) ? any : listed;
+            world.message(agent.place, any.place, any, () -> sendList(any));
+        }
+    }
+
+    void listChanged(Node at) {
+        if (at.equals(listed) && listing != 0) {
+            world.timer(at, world.now(), () -> sendList(at));
+        }
+    }
+
+    private void sendList(Node from) {
+        long incarnation = listing;
+        from.state
+                .shardsOf(agent.group, agent.memberId, incarnation)
+                .ifPresent(list -> world.message(
+                        from.place, agent.place, agent, () -> agent.tell(state -> state.shards().listed(incarnation, list))));
+    }
+}

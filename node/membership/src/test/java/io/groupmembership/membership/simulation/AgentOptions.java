@@ -1,0 +1,79 @@
+package io.groupmembership.membership.simulation;
+
+import java.time.Duration;
+import io.groupmembership.sidecar.rules.Health;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.sidecar.rules.OnFence;
+import java.util.Optional;
+import io.groupmembership.sidecar.rules.Settings;
+import java.util.SplittableRandom;
+import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.protocol.lease.StopSignal;
+import io.groupmembership.sidecar.rules.WhileLeader;
+/** The options of a simulated agent. */
+record AgentOptions(
+        String group,
+        String memberId,
+        boolean isPod,
+        int nodeCount,
+        HeartbeatMode heartbeat,
+        boolean hasCommand,
+        Optional<WhileLeader.Options> whileLeader,
+        Optional<Duration> perShard,
+        StopMethod stop,
+        Optional<Timing> check)
+        implements Settings {
+
+    record Timing(Duration interval, int failures, Duration start) implements Health.Timing {}
+
+    private static final Timing TIMING = new Timing(Duration.ofSeconds(1), 1, Duration.ofSeconds(1));
+
+    /** Any that the simulation's plan allows. */
+    static AgentOptions draw(Simulation simulation, Client client, boolean isPod) {
+        SplittableRandom random = new SplittableRandom(client.number + 1);
+        boolean mayHaveMore = simulation.hasCommands && client.hasLease();
+        boolean whileLeader = mayHaveMore && random.nextInt(3) >= (simulation.hasShards ? 2 : 1);
+        boolean isChecked = mayHaveMore && random.nextInt(3) > 0;
+        Duration stopTime = Duration.ofMillis(random.nextInt(3) * 700L);
+        Duration grace = Duration.ofSeconds(random.nextInt(2) * 6L);
+        // an agent without a lease or a command would only join
+        boolean hasCommand = !isPod && (random.nextBoolean() || whileLeader || !client.hasLease());
+        boolean perShard = hasCommand && !whileLeader && simulation.hasShards && client.hasLease() && random.nextBoolean();
+        return new AgentOptions(
+                client.group.name(),
+                client.memberId,
+                isPod,
+                simulation.nodes().size(),
+                client.hasLease() || simulation.parts.leadsWithoutLease() ? HeartbeatMode.UDP : HeartbeatMode.TCP,
+                hasCommand,
+                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO)).filter(_ -> whileLeader),
+                Optional.of(stopTime).filter(_ -> perShard),
+                new StopMethod(StopSignal.TERM, false, whileLeader || perShard ? grace : Duration.ZERO, Optional.empty(), false),
+                Optional.of(TIMING).filter(_ -> isChecked));
+    }
+
+    @Override
+    public String memberName() {
+        return memberId;
+    }
+
+    @Override
+    public boolean isNamed() {
+        return true;
+    }
+
+    @Override
+    public Optional<Duration> replacesAfter() {
+        return Optional.of(Duration.ZERO);
+    }
+
+    @Override
+    public boolean waitsWhenReplaced() {
+        return isPod;
+    }
+
+    @Override
+    public OnFence onFence() {
+        return OnFence.NOTIFY;
+    }
+}

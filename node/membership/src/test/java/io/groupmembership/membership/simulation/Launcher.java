@@ -1,0 +1,164 @@
+package io.groupmembership.membership.simulation;
+
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.Optional;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.protocol.lease.StopTime;
+/**
+ * One run of a command that knows nothing of leases: it works for as long as one of its processes lives. This class
+ * stands for the processes and their launcher, which goes on while the agent is paused or dead.
+ */
+final class Launcher implements Run.Launcher, Leader {
+    private final Simulation simulation;
+    private final World world;
+    private final Agent agent;
+    private final long token;
+    private final long incarnation;
+    private final Consumer<Run.Status> reports;
+    private final List<Runnable> whenEnded = new ArrayList<>();
+    private Run.Status status = Run.Status.RUNNING;
+    private boolean firstProcessLives = true;
+    private boolean childLives = true;
+    private boolean stopping;
+    private int settings;
+
+    long terminateAtNanos;
+    long killAtNanos = -1;
+
+    /** @param token with which it leads; 0 if it does other work */
+    Launcher(Simulation simulation, Agent agent, long token, Run.Times times, Consumer<Run.Status> reports) {
+        this.simulation = simulation;
+        this.world = simulation.world;
+        this.agent = agent;
+        this.token = token;
+        this.incarnation = agent.state.now().incarnation();
+        this.reports = reports;
+        setDeadlines(times.terminateAtNanos(), times.killAtNanos());
+    }
+
+    void whenEnded(Runnable action) {
+        whenEnded.add(action);
+    }
+
+    @Override
+    public Agent agent() {
+        return agent;
+    }
+
+    @Override
+    public String name() {
+        return "the command of " + agent.name();
+    }
+
+    @Override
+    public long leadsWith() {
+        return firstProcessLives || childLives ? token : 0;
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    // ---- what the agent says
+
+    @Override
+    public long pid() {
+        return 1;
+    }
+
+    @Override
+    public void setDeadlines(long newTerminateAtNanos, long newKillAtNanos) {
+        if (newKillAtNanos == killAtNanos && newTerminateAtNanos != 0 && !simulation.parts.launcherHearsOfBothTimes()) {
+            return;
+        }
+        terminateAtNanos = newTerminateAtNanos;
+        killAtNanos = newKillAtNanos;
+        settings++;
+        at(terminateAtNanos, this::terminate);
+        at(killAtNanos, this::kill);
+    }
+
+    private void at(long clockNanos, Runnable signal) {
+        int setting = settings;
+        world.at(agent.clock.trueTimeOf(clockNanos), () -> {
+            if (settings == setting && (simulation.parts.launcherHasDeadline() || agent.runs())) {
+                signal.run();
+            }
+        });
+    }
+
+    @Override
+    public void send(Signal signal) {}
+
+    /** The signal is SIGTERM. */
+    @Override
+    public void pass(Signal signal) {
+        world.after(someShutdown(), this::exit);
+    }
+
+    @Override
+    public void release() {
+        settings++;
+    }
+
+    // ---- the processes
+
+    private void terminate() {
+        if (stopping || status.end().isPresent()) {
+            return;
+        }
+        checkThatStopIsNeeded();
+        stopping = true;
+        report(status.stopping());
+        world.after(someShutdown(), this::exit);
+        world.after(someShutdown(), () -> end(firstProcessLives, false));
+    }
+
+    /** In a pod, the agent's latest word may still be on its way. */
+    private void checkThatStopIsNeeded() {
+        if (terminateAtNanos != 0 && agent.runs() && !agent.isPod() && agent.state.now().incarnation() == incarnation) {
+            StopTime time = agent.state.application().stopTime();
+            if (agent.state.leaseEnd().filter(end -> time.terminateAt(end) - agent.clockNow() > 0).isPresent()) {
+                throw new Violation("needless stop: " + name() + " is stopped, although its lease leaves time");
+            }
+        }
+    }
+
+    /** A process may end at once, take its time, or ignore the signal. The bounds for handovers are for the first kind. */
+    private long someShutdown() {
+        return world.between(0, simulation.isCalm() || world.chance(0.6) ? 10 * World.MILLI : 10 * World.SECOND);
+    }
+
+    void exit() {
+        end(false, childLives);
+    }
+
+    void kill() {
+        status = status.stopping();
+        stopping = true;
+        end(false, false);
+    }
+
+    private void end(boolean firstLives, boolean otherLives) {
+        if (!firstProcessLives && !childLives) {
+            return;
+        }
+        firstProcessLives = firstLives;
+        childLives = otherLives;
+        if (!firstLives && !otherLives) {
+            whenEnded.forEach(Runnable::run);
+        }
+        if (!firstLives) {
+            boolean isOver = !otherLives || !simulation.parts.waitsForAllProcesses();
+            report(isOver ? status.ended(1, Optional.empty()) : status.exited(1));
+        }
+    }
+
+    private void report(Run.Status latest) {
+        status = latest;
+        reports.accept(latest);
+    }
+}

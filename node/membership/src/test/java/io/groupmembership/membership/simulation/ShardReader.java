@@ -1,0 +1,111 @@
+package io.groupmembership.membership.simulation;
+
+import java.util.function.Consumer;
+import io.groupmembership.protocol.lease.Grant;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.groupmembership.sidecar.rules.OwnShards;
+import io.groupmembership.protocol.lease.Ownership;
+import java.util.Set;
+/** An application that asks the local API for shards. It starts a shard only when all earlier stops have ended. */
+final class ShardReader extends ShardWorker {
+    private final boolean acknowledges;
+    private final Set<Grant> stopping = new HashSet<>();
+    private final Set<OwnShards.Poll> open = new LinkedHashSet<>();
+    private String reader = "";
+    private Ownership.Answer latest = new Ownership.Answer(-1, 0, List.of(), 0);
+    private long done;
+
+    ShardReader(Simulation simulation, Agent agent, int capacity, boolean acknowledges) {
+        super(simulation, agent, capacity);
+        this.acknowledges = acknowledges;
+    }
+
+    @Override
+    void start() {
+        if (alive || !agent.applicationRuns()) {
+            return;
+        }
+        super.start();
+        reader = Long.toString(world.random.nextLong());
+        latest = new Ownership.Answer(-1, 0, List.of(), 0);
+        done = 0;
+        poll();
+    }
+
+    /** The kernel closes its connections. */
+    @Override
+    void die() {
+        super.die();
+        stopping.clear();
+        open.forEach(poll -> agent.tellIn(World.MILLI, _ -> poll.disconnected()));
+        open.clear();
+    }
+
+    /** It stops all shards, says so, and ends. */
+    void close() {
+        String name = reader;
+        die();
+        agent.tellIn(world.delay(), state -> state.shards().leave(name));
+    }
+
+    private void poll() {
+        ask(world.delay(), latest.version(), answer -> world.timer(this, world.now() + world.delay(), () -> receive(answer)));
+    }
+
+    private void ask(long nanos, long after, Consumer<Ownership.Answer> reply) {
+        String name = reader;
+        long version = done;
+        int life = life();
+        OptionalLong started = agent.startedNanos();
+        agent.tellIn(nanos, state -> {
+            OwnShards.Poll poll = state.shards().ask(name, capacity, after, version, started);
+            if (life == life()) {
+                open.add(poll);
+            } else {
+                poll.disconnected();
+            }
+            agent.hold(() -> {
+                Optional<Ownership.Answer> answer = poll.answer();
+                answer.filter(_ -> open.remove(poll)).ifPresent(reply);
+                return answer.isPresent();
+            });
+        });
+    }
+
+    private void receive(Ownership.Answer answer) {
+        latest = answer;
+        for (Grant grant : work.keySet()) {
+            if (!answer.shards().contains(grant) && stopping.add(grant)) {
+                long stopNanos = world.between(0, world.chance(0.7) ? World.MILLI : 2 * World.SECOND);
+                world.timer(this, world.now() + stopNanos, () -> stopped(grant));
+            }
+        }
+        follow();
+        poll();
+    }
+
+    private void stopped(Grant grant) {
+        work.remove(grant);
+        stopping.remove(grant);
+        if (stopping.isEmpty()) {
+            follow();
+            ask(world.delay(), -1, _ -> {});
+            // a repetition that arrives late
+            ask(world.between(0, 2 * World.SECOND), -1, _ -> {});
+        }
+    }
+
+    private void follow() {
+        for (Grant grant : latest.shards()) {
+            if (stopping.isEmpty() || work.containsKey(grant)) {
+                begin(grant, latest.count(), latest.untilNanos());
+            }
+        }
+        // in the end all acknowledge, because otherwise the balance takes ten leases
+        done = stopping.isEmpty() && (acknowledges || simulation.isCalm()) ? latest.version() : done;
+    }
+}

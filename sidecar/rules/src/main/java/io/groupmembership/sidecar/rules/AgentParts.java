@@ -1,0 +1,56 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.AgentInstance;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.lease.Promises;
+import java.util.random.RandomGenerator;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.protocol.lease.StreamLag;
+import java.util.UUID;
+/** Creates what an agent is made of. The simulator overrides this to break one rule at a time. */
+public class AgentParts {
+    private final Machine machine;
+    private final RandomGenerator random;
+
+    /** @param random must be unpredictable, because no two agents may draw the same instance */
+    public AgentParts(Machine machine, RandomGenerator random) {
+        this.machine = machine;
+        this.random = random;
+    }
+
+    final RandomGenerator random() {
+        return random;
+    }
+
+    protected final UUID unique() {
+        return new UUID(random.nextLong(), (random.nextLong() >>> 2) | Long.MIN_VALUE);
+    }
+
+    protected UUID instance() {
+        return AgentInstance.of(machine, unique());
+    }
+
+    protected Candidacy candidacy(long incarnation, Candidacy.Role role) {
+        return new Candidacy(incarnation, new Promises(), role);
+    }
+
+    protected Ownership ownership(long nowNanos) {
+        return new Ownership(nowNanos);
+    }
+
+    protected StreamLag streamLag(long nowNanos) {
+        return new StreamLag(nowNanos);
+    }
+
+    protected CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
+        return new CommandDeadline(promiseEndsNanos, time);
+    }
+
+    protected Lending lending() {
+        return new Lending();
+    }
+}

@@ -1,0 +1,191 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.Durations;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Candidacy.Role;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** What the agent knows about its application: whether it works, and how long it has to stop. */
+public final class ApplicationState {
+    private static final long NANOS_OF_MILLI = 1_000_000;
+
+    private final AgentState agent;
+    private final Settings settings;
+    private boolean passes;
+
+    /** Empty unless the application runs only on the leader, or for each shard. */
+    private final Optional<Duration> requestedStopTime;
+
+    /** Until the first view. After that, the time shrinks if it has to. */
+    private boolean refusesShrinking;
+
+    private long intervalNanos;
+
+    /** True before the first confirmation, so that a warning about a single monitor is never given in vain. */
+    private boolean hasSeats = true;
+
+    private StopTime stopTime;
+    private Optional<String> refusal = Optional.empty();
+    private boolean passedOver;
+    private boolean finished;
+
+    ApplicationState(AgentState agent) {
+        this.agent = agent;
+        settings = agent.settings;
+        requestedStopTime = settings.whileLeader().map(WhileLeader.Options::stopTime).or(settings::perShard);
+        // a sidecar that exits would only be started again
+        refusesShrinking = settings.hasCommand()
+                && settings.whileLeader().filter(WhileLeader.Options::isStopTimeGiven).isPresent();
+        stopTime = new StopTime(requestedStopTime.isEmpty() ? WhileMember.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
+    }
+
+    // ---- what the membership says
+
+    /** Whether the {@link #policy} may lead to a {@link #refusal}. */
+    public boolean dependsOnPolicy() {
+        return refusesShrinking;
+    }
+
+    /** The group's policy, as a node has reported it. */
+    public void policy(JoinResponse.Lease policy) {
+        pinged(policy.intervalMillis() * NANOS_OF_MILLI);
+        granted(intervalNanos * policy.misses(), hasSeats);
+    }
+
+    /** @param newIntervalNanos 0 if the heartbeat does not say */
+    void pinged(long newIntervalNanos) {
+        intervalNanos = newIntervalNanos > 0 ? newIntervalNanos : intervalNanos;
+    }
+
+    /** A confirmation has granted a lease of this length. */
+    public void granted(long leaseNanos, boolean byOneOfThreeSeats) {
+        hasSeats = byOneOfThreeSeats;
+        requestedStopTime.ifPresent(requested -> fit(requested, leaseNanos));
+    }
+
+    private void fit(Duration requested, long leaseNanos) {
+        StopTime before = stopTime;
+        StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
+        fitting = settings.stop().sharesCpuLimit() ? fitting.withWideMargin() : fitting;
+        stopTime = hasSeats ? fitting.withSeats() : fitting;
+        if (stopTime.fit() == before.fit()) {
+            return;
+        }
+        String time = Durations.text(requested.toMillis());
+        String room = "the group's policy leaves less than " + text(stopTime.roomNanos())
+                + " between a heartbeat and the end of the lease";
+        if (refusesShrinking && stopTime.fit() == StopTime.Fit.SHRUNK) {
+            refusal = Optional.of("--stop-time: " + time + " does not fit: " + room
+                    + ". Shorten it, use --stop-grace for planned stops, or run gm policy GROUP --interval "
+                    + (requested.toSeconds() / 4 + 2) + "s --misses 10");
+            return;
+        }
+        agent.remarks.say(switch (stopTime.fit()) {
+                    case SAFE -> "the stop time of " + time + " fits the group's policy again";
+                    case TIGHT ->
+                        "warning: with a stop time of " + time + ", the death of a node may stop the command. "
+                                + (stopTime.safeNanos() >= NANOS_OF_MILLI
+                                        ? "Use at most " + text(stopTime.safeNanos()) + ", or allow"
+                                        : "Allow")
+                                + " more misses with gm policy";
+                    case SHRUNK ->
+                        "the command has " + text(stopTime.nanos()) + " to stop instead of " + time + ", because "
+                                + room;
+                });
+    }
+
+    private static String text(long nanos) {
+        return Durations.text(nanos / NANOS_OF_MILLI);
+    }
+
+    /** A view lists the member. */
+    void saw(boolean leads) {
+        refusesShrinking = false;
+        passedOver |= !leads;
+    }
+
+    // ---- the command
+
+    public StopTime stopTime() {
+        return stopTime;
+    }
+
+    /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
+    Duration grace() {
+        return settings.role() == Role.STANDS_BY && !passes ? Duration.ZERO : settings.stop().grace();
+    }
+
+    /** Why the command must not run at all. */
+    public Optional<String> refusal() {
+        return refusal;
+    }
+
+    /** Whether any view has named another leader. */
+    boolean wasPassedOver() {
+        return passedOver;
+    }
+
+    /** The command has ended for good, although the member may still lead. */
+    void finished() {
+        finished = true;
+        agent.publish();
+    }
+
+    /**
+     * The member never leads with this token again.
+     *
+     * @param pause until it asks for another one
+     */
+    public void resign(long token, Duration pause) {
+        agent.candidacy().resign(token, agent.agenda.after(pause));
+        agent.publish();
+    }
+
+    /** The token with which the application leads; 0 if it does not. This makes no promise. */
+    long term() {
+        Self self = agent.now();
+        return self.leads() && !finished ? self.token() : 0;
+    }
+
+    // ---- the check
+
+    public boolean isPassing() {
+        return passes;
+    }
+
+    void passes() {
+        checked(true, "ready", "");
+    }
+
+    void fails(String why) {
+        checked(false, "not-ready", ": " + why);
+    }
+
+    private void checked(boolean isPassing, String word, String more) {
+        if (passes != isPassing) {
+            passes = isPassing;
+            agent.line(word, more);
+            agent.candidacy().checked(isPassing);
+            agent.publish();
+        }
+    }
+
+    // ---- what balancers ask
+
+    /** Whether the member should get work. */
+    public boolean serves() {
+        return agent.now().state() == MemberState.MEMBER
+                && agent.candidacy().serves()
+                && (settings.whileLeader().isEmpty() || term() != 0);
+    }
+
+    /** Whether the member should get the leader's work. */
+    public boolean servesAsLeader() {
+        return serves() && term() != 0;
+    }
+}

@@ -1,0 +1,132 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.groupmembership.protocol.lease.StreamLag;
+/**
+ * Follows one incarnation of the member through the views of its group, with one event stream at a time.
+ *
+ * <p>The stream starts with the change that added the member, so that a join into a large group does not require the
+ * whole view. If it breaks, it is resumed at another node after a random wait. If a stream lacks a change that it
+ * should have, a full view is requested. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag}
+ * decides.
+ *
+ * <p>It keeps its position while the agent repeats its join, so that no view is skipped.
+ */
+public final class Following implements Life.Stage {
+    private static final Duration BACKOFF_BASE = Duration.ofMillis(250);
+    private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
+    private static final Duration LASTING = Duration.ofSeconds(10);
+    private static final int MAX_DOUBTS = 3;
+
+    final long incarnation;
+    final StreamLag lag;
+
+    private final AgentState agent;
+    private final Backoff backoff;
+    private long knownView;
+    private boolean fullViewNeeded;
+    private long openedNanos;
+
+    /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
+    private int doubts;
+
+    /** @param isFirstView whether the member joined in this view, and not in an earlier one */
+    Following(AgentState agent, long incarnation, long view, boolean isFirstView) {
+        this.agent = agent;
+        this.incarnation = incarnation;
+        lag = agent.parts.streamLag(agent.agenda.now());
+        backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
+        knownView = Math.max(0, view - 1);
+        // otherwise the stream could begin after a change of this member
+        fullViewNeeded = !isFirstView;
+    }
+
+    Following resumed() {
+        doubts = 0;
+        return this;
+    }
+
+    @Override
+    public Optional<Errand> next() {
+        openedNanos = agent.agenda.now();
+        lag.progressed(openedNanos);
+        // from now on, there is a time to move it
+        agent.agenda.changed();
+        return Optional.of(
+                new Errand.Follow(this, incarnation, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(knownView)));
+    }
+
+    void guard() {
+        if (!agent.life().lane().isBusy()) {
+            return;
+        }
+        if (lag.leftNanos(agent.agenda.now()) <= 0) {
+            if (lag.isBehind()) {
+                agent.remarks.sayAtTimes("the event stream is behind the heartbeats, trying another node");
+            }
+            lag.moved(agent.agenda.now());
+            agent.life().lane().cancel();
+        }
+        agent.agenda.askAgainIn(lag.leftNanos(agent.agenda.now()));
+    }
+
+    /** The stream has brought some bytes. */
+    public void progressed() {
+        lag.progressed(agent.agenda.now());
+    }
+
+    /** Returns whether to read on. */
+    public boolean received(GroupEvent event) {
+        if (!agent.life().isIn(this)) {
+            return false;
+        }
+        PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
+        switch (decision) {
+            case PresenceDecision.Present present -> {
+                knownView = present.view();
+                fullViewNeeded = false;
+                doubts = 0;
+                lag.reached(knownView);
+                if (event.ofRun()) {
+                    agent.readers().lending.bound(agent.agenda.now());
+                }
+                agent.view(knownView, agent.settings.memberId().equals(present.leader()), event.lead());
+            }
+            case PresenceDecision.Known _ -> doubts = 0;
+            case PresenceDecision.Gone gone -> agent.life().gone(gone.view(), gone.reason());
+            case PresenceDecision.Gap _ -> fullViewNeeded = true;
+            case PresenceDecision.Outdated _ -> doubts++;
+        }
+        return decision instanceof PresenceDecision.Present || decision instanceof PresenceDecision.Known;
+    }
+
+    /**
+     * The stream has ended, or did not begin. Returns whether to try another node.
+     *
+     * @param status of the response; 0 if there was none
+     */
+    public boolean ended(int status, Optional<String> failure) {
+        Lane lane = agent.life().lane();
+        boolean cancelled = lane.finish();
+        if (!agent.life().isIn(this) || agent.life().isStopping()) {
+            return false;
+        }
+        if (!cancelled) {
+            failure.ifPresent(why -> agent.remarks.sayAtTimes("the event stream broke, resuming it: " + why));
+        }
+        // a group that does not exist has no members, and a pod may read its group only while it is a member; but this
+        // node may lag behind
+        doubts += status == 404 || status == 403 ? 1 : 0;
+        if (doubts >= MAX_DOUBTS) {
+            agent.life().doubt();
+            return false;
+        }
+        if (agent.agenda.since(openedNanos).compareTo(LASTING) > 0) {
+            backoff.reset();
+        }
+        lane.pause(cancelled ? Duration.ZERO : backoff.next());
+        return true;
+    }
+}

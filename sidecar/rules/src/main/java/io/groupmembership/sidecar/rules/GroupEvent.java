@@ -1,0 +1,31 @@
+package io.groupmembership.sidecar.rules;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.groupmembership.protocol.PodRun;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a group's event that matter to one member.
+ *
+ * @param full whether the event lists the whole view (snapshot, reset) or one change (view)
+ * @param view the view's number
+ * @param leader the memberId of the leader in that view; null if there is none
+ * @param listed the incarnation that the event lists for the memberId, in the view or as joined; 0 if it lists none
+ * @param leftReason why the member's own incarnation left; null if the event does not say so
+ * @param lead the state of the member's own incarnation as a possible leader; null if the event has none
+ * @param ofRun whether the event shows that the nodes have bound this incarnation to a run of its pod's application
+ */
+public record GroupEvent(
+        boolean full,
+        long view,
+        @Nullable String leader,
+        long listed,
+        @Nullable String leftReason,
+        @Nullable Lead lead,
+        boolean ofRun) {
+    /** @param order the member with the lowest order leads; 0 if it can't lead */
+    public record Lead(boolean drained, boolean ready, long order) {}
+}

@@ -1,0 +1,212 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Ownership;
+import java.time.Duration;
+import io.groupmembership.protocol.lease.Grant;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.protocol.lease.Candidacy.Goodbye;
+
+/**
+ * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. Once the
+ * application has asked, it follows the member's lists of shards, and reports to the nodes.
+ */
+public final class OwnShards {
+    private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
+    private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
+
+    private final AgentState agent;
+    private final Lane lane;
+    private final Backoff backoff;
+    private final Repeated<Ownership.Report> reports;
+    private Ownership ownership = new Ownership(0);
+    private boolean wasAsked;
+    private Runnable whenFirstAsked = () -> {};
+    private boolean lacksShards;
+
+    /** Requests whose client is still connected. */
+    private final Set<Poll> open = new HashSet<>();
+
+    /** Whether a reader has been connected since the membership began to end. */
+    private boolean isListening;
+
+    OwnShards(AgentState agent) {
+        this.agent = agent;
+        lane = new Lane(agent.agenda);
+        backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
+        reports = new Repeated<>(agent, BACKOFF_BASE, this::report);
+        ownership.end();
+    }
+
+    // ---- the membership
+
+    void admitted() {
+        ownership = agent.parts.ownership(agent.agenda.now());
+        wasAsked = false;
+    }
+
+    void end() {
+        ownership.end();
+        isListening = !open.isEmpty();
+    }
+
+    Goodbye goodbye(boolean applicationEnded) {
+        if (!ownership.isHeld(agent.agenda.now()) || (applicationEnded && !isListening)) {
+            return Goodbye.LEAVE;
+        }
+        return isListening ? Goodbye.WAIT : Goodbye.REVOKE;
+    }
+
+    // ---- the nodes
+
+    /** Runs the action once, so that members without shards need no thread and no stream for them. */
+    public void whenFirstAsked(Runnable action) {
+        whenFirstAsked = action;
+    }
+
+    private void asked() {
+        if (!wasAsked) {
+            wasAsked = true;
+            whenFirstAsked.run();
+            whenFirstAsked = () -> {};
+            agent.agenda.changed();
+        }
+    }
+
+    public Repeated<Ownership.Report> reports() {
+        return reports;
+    }
+
+    private Optional<Ownership.Report> report() {
+        agent.agenda.askAgainIn(ownership.nanosUntilDue(agent.agenda.now()));
+        return ownership.report(agent.agenda.now());
+    }
+
+    /** Of the stream of lists. */
+    public Lane lane() {
+        return lane;
+    }
+
+    /** The incarnation whose lists to read now. Report the end of the stream to {@link #streamEnded}. */
+    public Optional<Long> nextStream() {
+        return wasAsked && lane.isFree()
+                ? lane.begin(agent.life().following().map(following -> following.incarnation))
+                : Optional.empty();
+    }
+
+    /** Returns whether to read on. */
+    public boolean listed(long incarnation, ShardList list) {
+        if (incarnation != agent.now().incarnation()) {
+            return false;
+        }
+        backoff.reset();
+        ownership.listed(list);
+        if (list.count() == 0 && !lacksShards) {
+            agent.remarks.say(
+                    "the group has no shards: waiting until 'gm shards --count' or spec.shards of its Group sets some");
+        }
+        lacksShards = list.count() == 0;
+        agent.agenda.changed();
+        return true;
+    }
+
+    /**
+     * Returns whether to try another node.
+     *
+     * @param moved whether the agent uses another node by now
+     */
+    public boolean streamEnded(Optional<String> failure, boolean moved) {
+        if (lane.finish() || moved) {
+            return false;
+        }
+        failure.ifPresent(why -> agent.remarks.sayAtTimes("can't follow the member's shards: " + why));
+        lane.pause(backoff.next());
+        return true;
+    }
+
+    // ---- the application
+
+    /**
+     * Begins one request of the local API. The parameters are explained at {@link Ownership#asks} and {@link
+     * Readers#open}.
+     *
+     * @param after the version that the reader has; negative if it wants an answer at once
+     */
+    public Poll ask(String reader, int capacity, long after, long done, OptionalLong startedNanos) {
+        if (agent.readers().withholds(startedNanos)) {
+            return new Poll(reader, after, null, after == 0 ? Readers.ASK_AGAIN.toNanos() : 0);
+        }
+        ownership.asks(reader, capacity, done, agent.agenda.now());
+        asked();
+        isListening = true;
+        Poll poll = new Poll(reader, after, ownership, Ownership.LONGEST_WAIT_NANOS);
+        open.add(poll);
+        agent.agenda.changed();
+        return poll;
+    }
+
+    /** A request that waits for news. */
+    public final class Poll {
+        private final String reader;
+        private final long after;
+        private final long limitNanos;
+        private boolean disconnected;
+
+        /** Null if the answer is withheld. */
+        private final @Nullable Ownership asked;
+
+        private Poll(String reader, long after, @Nullable Ownership asked, long waitNanos) {
+            this.reader = reader;
+            this.after = after;
+            this.asked = asked;
+            this.limitNanos = agent.agenda.now() + waitNanos;
+        }
+
+        /** Empty until it is due. It is a promise. */
+        public Optional<Ownership.Answer> answer() {
+            long nowNanos = agent.agenda.now();
+            boolean isOver = disconnected || agent.agenda.hasReached(limitNanos);
+            if (asked == null) {
+                return isOver ? Optional.of(new Ownership.Answer(0, 0, List.of(), nowNanos)) : Optional.empty();
+            }
+            boolean promises = asked.equals(ownership) && !disconnected && !agent.candidacy().isVoid();
+            long endsNanos = promises ? agent.leaseEnd().orElse(nowNanos) : nowNanos;
+            if (!isOver && asked.equals(ownership) && !asked.hasNews(reader, after, endsNanos, nowNanos)) {
+                return Optional.empty();
+            }
+            open.remove(this);
+            return Optional.of(asked.answer(reader, endsNanos, nowNanos));
+        }
+
+        public void disconnected() {
+            disconnected = true;
+            if (open.remove(this) && open.isEmpty()) {
+                isListening = false;
+            }
+            agent.agenda.changed();
+        }
+    }
+
+    /** The reader has stopped all shards for good. */
+    public void leave(String reader) {
+        ownership.leaves(reader, agent.agenda.now());
+        agent.agenda.changed();
+    }
+
+    /** As {@link Ownership#supervise}. */
+    Ownership.Answer supervise(int capacity, Set<Grant> running) {
+        long nowNanos = agent.agenda.now();
+        Optional<Ownership.Report> before = ownership.report(nowNanos);
+        Ownership.Answer answer = ownership.supervise(Commands.READER, capacity, running, nowNanos);
+        asked();
+        if (!ownership.report(nowNanos).equals(before)) {
+            agent.agenda.changed();
+        }
+        return answer;
+    }
+}

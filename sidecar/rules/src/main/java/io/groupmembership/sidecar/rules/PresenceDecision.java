@@ -1,0 +1,54 @@
+package io.groupmembership.sidecar.rules;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what an event of the group's stream means for one incarnation of the member.
+ *
+ * <p>An incarnation leaves once and never comes back, so an event that reports this is always right. If a full view
+ * does not list the incarnation, that only matters if the view is as new as what the member already knows: a node that
+ * lags behind may not know the member yet.
+ */
+public sealed interface PresenceDecision {
+    /** Still in the group, with a newer view. */
+    record Present(long view, @Nullable String leader) implements PresenceDecision {}
+
+    /** Nothing new. */
+    record Known() implements PresenceDecision {}
+
+    /** Not in the group since this view. The reason is one of the API's, or {@link #MISSING}. */
+    record Gone(long view, String reason) implements PresenceDecision {}
+
+    /** Changes before this one are missing, so a full view is needed. */
+    record Gap() implements PresenceDecision {}
+
+    /** The node's view is older than the one that the member knows. */
+    record Outdated() implements PresenceDecision {}
+
+    /** The reason if a full view does not list the incarnation. */
+    String MISSING = "missing";
+
+    /**
+     * @param incarnation the member's own
+     * @param knownView the newest view in which the member has seen itself, or the one before its first
+     */
+    static PresenceDecision of(GroupEvent event, long incarnation, long knownView) {
+        String reason = event.leftReason();
+        if (reason != null) {
+            return new Gone(event.view(), reason);
+        }
+        if (event.full()) {
+            if (event.listed() == incarnation) {
+                return event.view() < knownView ? new Outdated() : new Present(event.view(), event.leader());
+            }
+            if (event.listed() > incarnation) {
+                return new Gone(event.view(), "replaced");
+            }
+            return event.view() <= knownView ? new Outdated() : new Gone(event.view(), MISSING);
+        }
+        if (event.view() <= knownView) {
+            return new Known();
+        }
+        return event.view() == knownView + 1 ? new Present(event.view(), event.leader()) : new Gap();
+    }
+}

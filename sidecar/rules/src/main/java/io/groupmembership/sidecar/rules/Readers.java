@@ -1,0 +1,183 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Candidacy;
+import java.time.Duration;
+import java.util.HashMap;
+import io.groupmembership.protocol.lease.Lending;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
+/** Tells the readers of the local API about the member, and keeps track of what they were told. */
+public final class Readers {
+    /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
+    static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+
+    /**
+     * What a reader is told.
+     *
+     * @param receipt what a named reader should send once it has stopped leading
+     * @param graceEndsNanos for the launcher in a pod: when a command that has lost the lead gets SIGKILL. Empty if it
+     *     gets no grace time, or no more
+     */
+    public record Answer(Self self, OptionalLong receipt, StopTime stopTime, OptionalLong graceEndsNanos) {
+        /** What makes an event: a change of anything else, such as the view, waits for the next one. */
+        private List<?> news() {
+            return List.of(
+                    self.state(), self.token(), self.leads(), Optional.ofNullable(self.leaseEndsNanos()), receipt, stopTime);
+        }
+    }
+
+    final Lending lending;
+
+    private final AgentState agent;
+
+    /** The latest stream of each named reader, while it is open. */
+    private final Map<String, Reader> connected = new HashMap<>();
+
+    Readers(AgentState agent) {
+        this.agent = agent;
+        this.lending = agent.parts.lending();
+    }
+
+    /**
+     * Begins a request or a stream. It ends an earlier stream with the same name.
+     *
+     * @param name {@link Promises#UNNAMED} if it has none
+     * @param startedNanos when the reader's run of the application started, by the boot clock
+     */
+    public Reader open(String name, OptionalLong startedNanos) {
+        Reader reader = new Reader(name, startedNanos);
+        if (!name.equals(Promises.UNNAMED)) {
+            end(connected.put(name, reader));
+        }
+        return reader;
+    }
+
+    /** Returns false if the reader still has a promise. */
+    public boolean acknowledge(String name, long receipt) {
+        agent.agenda.changed();
+        return agent.candidacy().acknowledged(name, receipt, agent.agenda.now());
+    }
+
+    /** The reader has stopped for good: ends its stream and its promise. */
+    public void close(String name) {
+        end(connected.remove(name));
+        agent.candidacy().closed(name);
+        agent.agenda.changed();
+    }
+
+    /** No process is left of the command for which this reader stood. That ends their own promises too. */
+    void applicationEnded(String name) {
+        close(name);
+        agent.candidacy().applicationEnded(connected.keySet());
+    }
+
+    Candidacy.Goodbye goodbye(boolean applicationEnded) {
+        return agent.candidacy().goodbye(applicationEnded, connected.keySet(), agent.agenda.now());
+    }
+
+    /** Whether a process must not learn the present incarnation, as defined in {@link Lending}. Also reacts to that. */
+    boolean withholds(OptionalLong startedNanos) {
+        boolean isStartedByOthers = agent.settings.isPod() && !agent.settings.hasCommand();
+        if (!isStartedByOthers || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong())) {
+            return false;
+        }
+        if (agent.now().state() == MemberState.MEMBER) {
+            agent.life().laterProcessAsks(startedNanos.getAsLong(), lending.isLeftToNodes(startedNanos.getAsLong()));
+        }
+        agent.agenda.askAgainIn(ASK_AGAIN.toNanos());
+        return true;
+    }
+
+    private void end(@Nullable Reader reader) {
+        if (reader != null) {
+            reader.ended = true;
+            agent.agenda.changed();
+        }
+    }
+
+    /** One request or stream. */
+    public final class Reader {
+        private final String name;
+        private final OptionalLong startedNanos;
+        private boolean ended;
+        private List<?> told = List.of();
+        private OptionalLong graceEndsNanos = OptionalLong.empty();
+
+        private Reader(String name, OptionalLong startedNanos) {
+            this.name = name;
+            this.startedNanos = startedNanos;
+        }
+
+        public boolean hasEnded() {
+            return ended;
+        }
+
+        /** The answer that the reader gets now, which is a promise if the member leads. Empty after its end. */
+        public Optional<Answer> answer() {
+            return answer(false);
+        }
+
+        /**
+         * The same for a stream, but empty unless it differs from the last one.
+         *
+         * @param isLauncher whether to hold the lead while the reader's command uses its grace time
+         */
+        public Optional<Answer> news(boolean isLauncher) {
+            Optional<Answer> news = answer(isLauncher).filter(answer -> !answer.news().equals(told));
+            news.ifPresent(answer -> told = answer.news());
+            return news;
+        }
+
+        private Optional<Answer> answer(boolean isLauncher) {
+            if (ended) {
+                return Optional.empty();
+            }
+            StopTime time = agent.application().stopTime();
+            if (withholds(startedNanos)) {
+                return Optional.of(new Answer(agent.now().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
+            }
+            Self self = agent.now();
+            if (self.leads()) {
+                agent.candidacy().promise(name, agent.leaseEnd().orElseThrow(), self.atNanos());
+            }
+            // before the receipt, because a longer promise has another one
+            OptionalLong killAtNanos = isLauncher ? holdForGrace(self, time) : OptionalLong.empty();
+            OptionalLong receipt = name.equals(Promises.UNNAMED)
+                    ? OptionalLong.empty()
+                    : agent.candidacy().toAcknowledge(name, self.atNanos());
+            return Optional.of(new Answer(self, receipt, time, killAtNanos));
+        }
+
+        private OptionalLong holdForGrace(Self self, StopTime time) {
+            if (self.leads()) {
+                graceEndsNanos = OptionalLong.empty();
+                return graceEndsNanos;
+            }
+            long graceNanos = agent.application().grace().toNanos();
+            long lastNanos = graceEndsNanos.orElse(self.atNanos() + (graceNanos > time.nanos() ? graceNanos : 0));
+            graceEndsNanos = OptionalLong.of(lastNanos);
+            return lastNanos - self.atNanos() <= 0
+                    ? OptionalLong.empty()
+                    : prolong().stream()
+                            .mapToLong(promised -> Math.min(lastNanos, time.killAt(promised)))
+                            .findFirst();
+        }
+
+        /** Holds the lead for a reader that is still stopping. Returns until when; empty if that is too late. */
+        Optional<Long> prolong() {
+            return agent.leaseEnd()
+                    .filter(endNanos -> !ended && agent.candidacy().prolong(name, endNanos, agent.agenda.now()));
+        }
+
+        /** The connection is over. The reader keeps its promise, because it may still be running. */
+        public void disconnected() {
+            connected.remove(name, this);
+            end(this);
+        }
+    }
+}

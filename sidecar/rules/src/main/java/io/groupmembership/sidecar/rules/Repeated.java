@@ -1,0 +1,50 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+/** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
+public final class Repeated<T> {
+    /** A request of one incarnation. */
+    public record Request<T>(long incarnation, T content) {}
+
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+
+    private final AgentState agent;
+    private final Supplier<Optional<T>> wanted;
+    private final Lane lane;
+    private final Backoff backoff;
+    private Optional<Request<T>> last = Optional.empty();
+
+    Repeated(AgentState agent, Duration firstPause, Supplier<Optional<T>> wanted) {
+        this.agent = agent;
+        this.wanted = wanted;
+        this.lane = new Lane(agent.agenda);
+        this.backoff = new Backoff(firstPause, LONGEST_PAUSE, agent.parts.random());
+    }
+
+    /** What to send now. Report the result to {@link #answered}. */
+    public Optional<Request<T>> next() {
+        if (lane.isBusy()) {
+            return Optional.empty();
+        }
+        Optional<Request<T>> request = agent.life()
+                .following()
+                .flatMap(following -> wanted.get().map(content -> new Request<>(following.incarnation, content)));
+        if (!request.equals(last)) {
+            last = request;
+            backoff.reset();
+            lane.cancel();
+        }
+        return lane.isFree() ? lane.begin(request) : Optional.empty();
+    }
+
+    /** @param failure empty if a node has taken the request */
+    public void answered(Optional<String> failure) {
+        boolean _ = lane.finish();
+        if (agent.life().following().isPresent()) {
+            failure.ifPresent(agent.remarks::sayAtTimes);
+        }
+        lane.pause(failure.isPresent() ? backoff.next() : LONGEST_PAUSE);
+    }
+}

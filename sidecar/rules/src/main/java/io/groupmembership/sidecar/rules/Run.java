@@ -1,0 +1,231 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.CommandDeadline;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import io.groupmembership.protocol.lease.StopTime;
+/** One run of the command. It keeps its launcher's deadlines up to date, as {@link CommandDeadline} decides. */
+public final class Run {
+    /** The exit code of a process that SIGKILL has ended. */
+    public static final int KILLED = 137;
+
+    /** These two are longer than the launcher's own limits. */
+    public static final Duration KILL_LIMIT = Duration.ofSeconds(5);
+
+    public static final Duration STOP_COMMAND_LIMIT = Duration.ofSeconds(65);
+
+    /** After a pause of the agent, the launcher's last message may still be on its way. */
+    private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
+
+    /** The parent of a run's processes. It keeps the deadlines whatever happens to the agent. */
+    public interface Launcher {
+        /** Of the first process. */
+        long pid();
+
+        void setDeadlines(long terminateAtNanos, long killAtNanos);
+
+        /** Signals the first process, unless it has ended. */
+        void send(Signal signal);
+
+        /** The same with a signal that the agent has got, which a terminal may have sent there too. */
+        void pass(Signal signal);
+
+        /** The agent exits, and the processes that are left may go on. */
+        void release();
+    }
+
+    /** @param stopNanos between the stop signal and SIGKILL if the agent is killed */
+    public record Times(long terminateAtNanos, long killAtNanos, long stopNanos) {}
+
+    /** @param failure why some of its work may go on; empty if nothing is left */
+    public record End(int exitCode, Optional<String> failure) {}
+
+    /**
+     * What the launcher has reported so far.
+     *
+     * @param interrupted whether it began to stop the command, or was killed, before the first process had exited
+     * @param exitCode of the first process, or 128 + n if signal n has ended it
+     */
+    public record Status(boolean interrupted, OptionalInt exitCode, Optional<End> end) {
+        public static final Status RUNNING = new Status(false, OptionalInt.empty(), Optional.empty());
+
+        public Status stopping() {
+            return new Status(interrupted || exitCode.isEmpty(), exitCode, end);
+        }
+
+        public Status exited(int code) {
+            return new Status(interrupted, OptionalInt.of(exitCode.orElse(code)), end);
+        }
+
+        public Status ended(int code, Optional<String> failure) {
+            int first = exitCode.orElse(code);
+            return new Status(interrupted, OptionalInt.of(first), end.or(() -> Optional.of(new End(first, failure))));
+        }
+    }
+
+    final long incarnation;
+    final long startedNanos;
+
+    private final AgentState agent;
+    private final String name;
+    private final CommandDeadline deadline;
+    private final Set<Signal> pending = new LinkedHashSet<>();
+    private @Nullable Launcher launcher;
+    private Times told;
+    private Status status = Status.RUNNING;
+    private boolean stopped;
+    private boolean killed;
+    private OptionalLong lastChanceNanos = OptionalLong.empty();
+
+    /** Whether the first process had exited before anything stopped it. */
+    private boolean byItself;
+
+    /** @param name what follows the member's name in the lines about this run; empty for no such lines */
+    Run(AgentState agent, String name, long incarnation, long promiseEndsNanos) {
+        this.agent = agent;
+        this.name = name;
+        this.incarnation = incarnation;
+        startedNanos = agent.agenda.now();
+        deadline = agent.parts.deadline(promiseEndsNanos, agent.application().stopTime());
+        told = times();
+    }
+
+    // ---- what the launcher says
+
+    public void started(Launcher parent) {
+        launcher = parent;
+        line("started", " pid " + parent.pid());
+    }
+
+    /** @param failure empty if its deadline had passed */
+    public void notStarted(Optional<String> failure) {
+        agent.commands().notStarted(this, failure);
+    }
+
+    public void reported(Status latest) {
+        status = latest;
+        agent.agenda.changed();
+    }
+
+    public void remark(String text) {
+        agent.remarks.say(name.isEmpty() ? text : name + ": " + text);
+    }
+
+    private void line(String word, String more) {
+        if (!name.isEmpty()) {
+            agent.line(word, " " + name + more);
+        }
+    }
+
+    // ---- what the agent wants
+
+    /** The run may go on, or go on stopping, under this promise. */
+    void extend(long promiseEndsNanos) {
+        deadline.extend(promiseEndsNanos, agent.application().stopTime(), agent.agenda.now());
+    }
+
+    /** @param grace counts if it is longer than the stop time */
+    void stop(Duration grace) {
+        if (!stopped) {
+            byItself = status.exitCode.isPresent() && !status.interrupted;
+            stopped = true;
+            deadline.stop(agent.agenda.now(), grace.toNanos());
+        }
+    }
+
+    void kill() {
+        stop(Duration.ZERO);
+        killed = true;
+    }
+
+    Launcher launcher() {
+        return Objects.requireNonNull(launcher);
+    }
+
+    void pass(Signal signal) {
+        // a signal may come while it is being started
+        pending.add(signal);
+    }
+
+    void release() {
+        launcher().release();
+    }
+
+    Times times() {
+        StopTime time = agent.application().stopTime();
+        long reserveNanos = agent.settings.stop().reserveNanos(time);
+        return new Times(
+                stopped ? 0 : deadline.terminateAtNanos(),
+                killed ? 0 : deadline.killAtNanos() - reserveNanos,
+                time.nanos() - reserveNanos);
+    }
+
+    /** Tells the launcher what has changed. Returns the end of a run that was stopped, and says so. */
+    Optional<End> follow() {
+        if (launcher == null) {
+            return Optional.empty();
+        }
+        pending.forEach(launcher::pass);
+        pending.clear();
+        Times times = times();
+        if (!times.equals(told)) {
+            told = times;
+            launcher.setDeadlines(times.terminateAtNanos, times.killAtNanos);
+        }
+        if (!stopped) {
+            agent.agenda.askAgainIn(deadline.terminateAtNanos() - agent.agenda.now());
+            return Optional.empty();
+        }
+        Optional<End> end = status.end.or(this::endOfSilence);
+        String risk = name.isEmpty()
+                ? ""
+                : ". The next member starts the command when the lease has expired, so two copies may run then";
+        end.ifPresent(over ->
+                over.failure.ifPresentOrElse(failure -> agent.remarks.say(failure + risk), () -> line("stopped", "")));
+        return end;
+    }
+
+    private Optional<End> endOfSilence() {
+        Duration limit = agent.settings.stop().command().isPresent() ? KILL_LIMIT.plus(STOP_COMMAND_LIMIT) : KILL_LIMIT;
+        if (lastChanceNanos.isEmpty() && agent.agenda.hasReached(deadline.killAtNanos() + limit.toNanos())) {
+            lastChanceNanos = OptionalLong.of(agent.agenda.after(LAST_CHANCE));
+        }
+        return lastChanceNanos.isPresent() && agent.agenda.hasReached(lastChanceNanos.getAsLong())
+                ? Optional.of(new End(KILLED, Optional.of("the command's launcher does not answer")))
+                : Optional.empty();
+    }
+
+    // ---- how it is
+
+    /** Whether the lease was not renewed in time, and nobody has called {@link #stop} for it. */
+    boolean isOverdue() {
+        return !stopped && deadline.isStopping(agent.agenda.now());
+    }
+
+    /** Whether it can't go on: the first process has exited, or a stop has begun. */
+    boolean isOver() {
+        return stopped || isOverdue() || status.interrupted || status.exitCode.isPresent();
+    }
+
+    OptionalInt exitCode() {
+        return status.exitCode;
+    }
+
+    boolean hasEnded() {
+        return status.end.filter(end -> end.failure.isEmpty()).isPresent();
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    boolean hasExitedByItself() {
+        return byItself;
+    }
+}

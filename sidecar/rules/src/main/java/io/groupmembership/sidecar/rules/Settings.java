@@ -1,0 +1,81 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Candidacy;
+import java.time.Duration;
+import io.groupmembership.protocol.HeartbeatMode;
+import java.util.Optional;
+/** The options that the rules depend on. */
+public interface Settings {
+    /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
+    Duration NOTICE = Duration.ofSeconds(10);
+
+    String group();
+
+    String memberId();
+
+    /** For people. */
+    String memberName();
+
+    /** Whether the user has set the memberId. */
+    boolean isNamed();
+
+    boolean isPod();
+
+    int nodeCount();
+
+    HeartbeatMode heartbeat();
+
+    /** Whether a replaced member joins again once the name is free. */
+    boolean waitsWhenReplaced();
+
+    boolean hasCommand();
+
+    OnFence onFence();
+
+    /** Present if the application runs only on the leader. In a pod, a launcher runs it. */
+    Optional<WhileLeader.Options> whileLeader();
+
+    /** The stop time, if the command runs once for each shard. */
+    Optional<Duration> perShard();
+
+    StopMethod stop();
+
+    Optional<? extends Health.Timing> check();
+
+    /** Only an agent that answers the heartbeats itself can be fenced. */
+    default boolean isLeased() {
+        return heartbeat() == HeartbeatMode.UDP;
+    }
+
+    /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */
+    default boolean joinsOnceOnly() {
+        return !isLeased() && !hasCommand();
+    }
+
+    /** Whether the command must end before the lease does. */
+    default boolean hasDeadlines() {
+        return whileLeader().isPresent() || perShard().isPresent();
+    }
+
+    default boolean skips() {
+        return whileLeader().filter(WhileLeader.Options::orSkip).isPresent();
+    }
+
+    default Candidacy.Role role() {
+        if (check().isEmpty()) {
+            return Candidacy.Role.UNCHECKED;
+        }
+        return whileLeader().isPresent() ? Candidacy.Role.STANDS_BY : Candidacy.Role.LEADS_WHEN_READY;
+    }
+
+    /**
+     * How long another process with the memberId has to end before this one replaces it; empty if this one waits.
+     *
+     * <p>A member with the name that the user has set is this process's predecessor, which usually ends soon. If it
+     * does not, it may be another process by mistake, so there is time to notice that. Two processes that are both named
+     * after their host are more likely different members. The nodes themselves know which pod replaces another.
+     */
+    default Optional<Duration> replacesAfter() {
+        return isNamed() ? Optional.of(isPod() ? Duration.ZERO : NOTICE) : Optional.empty();
+    }
+}

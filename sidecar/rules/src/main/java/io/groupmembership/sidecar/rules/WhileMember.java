@@ -1,0 +1,100 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Order;
+/**
+ * Runs the command on every member.
+ *
+ * <ul>
+ *   <li>The command starts once the membership is confirmed. Later incarnations don't start it again.
+ *   <li>If the member is fenced, the command gets a signal or is stopped, as the options say.
+ *   <li>Signals go to the command. If it does not run yet, they end the agent.
+ *   <li>If a signal has ended the command, its other processes are stopped too. If it has ended by itself, it may have
+ *       left something running on purpose.
+ * </ul>
+ */
+final class WhileMember extends Commands {
+    /** The time between asking the command to end and killing it. */
+    static final Duration STOP_TIME = Duration.ofSeconds(10);
+
+    private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
+
+    private long seenChange;
+    private boolean hasStarted;
+    private boolean askedToEnd;
+    private boolean fenceSignalled;
+    private long fencedIncarnation;
+
+    WhileMember(AgentState agent) {
+        super(agent);
+    }
+
+    @Override
+    Optional<Order> step() {
+        if (runs.isEmpty() && endRequest.isPresent()) {
+            return super.step();
+        }
+        for (AgentState.Change change : agent.changesAfter(seenChange)) {
+            seenChange = change.number();
+            if (!runs.isEmpty()) {
+                react(runs.getFirst(), change);
+            } else if (change.state() == MemberState.MEMBER) {
+                hasStarted = true;
+                return start(new Run(agent, "", change.incarnation(), agent.agenda.now() + FOREVER_NANOS), Map.of());
+            }
+        }
+        runs.forEach(this::follow);
+        return Optional.empty();
+    }
+
+    private void react(Run run, AgentState.Change change) {
+        boolean isFenced = change.state() == MemberState.FENCED;
+        if (isFenced && agent.settings.onFence() == OnFence.SIGNAL) {
+            fenceSignalled = true;
+            run.launcher().send(Signal.USR1);
+        } else if (isFenced && agent.settings.onFence() == OnFence.STOP && !run.isOver()) {
+            fencedIncarnation = change.incarnation();
+            run.stop(Duration.ZERO);
+        } else if (change.state() == MemberState.MEMBER && fenceSignalled) {
+            fenceSignalled = false;
+            run.launcher().send(Signal.CONT);
+        }
+    }
+
+    private void follow(Run run) {
+        if (abandoned || (askedToEnd && run.exitCode().isPresent())) {
+            run.stop(Duration.ZERO);
+        } else if (!run.isStopped() && run.exitCode().isPresent()) {
+            record(run, run.exitCode().getAsInt());
+            finish(run.exitCode().getAsInt());
+        }
+    }
+
+    @Override
+    void ended(Run run, Run.End end) {
+        record(run, end.exitCode());
+        if (fencedIncarnation != 0) {
+            agent.remarks.say("the lease of " + agent.settings.memberName() + " incarnation " + fencedIncarnation
+                    + " has run out, so its command was stopped");
+        }
+        finish(fencedIncarnation != 0 ? ExitCode.TAKEN_AWAY : end.exitCode());
+    }
+
+    @Override
+    void handle(Signal signal) {
+        askedToEnd |= signal.asksToEnd();
+        runs.forEach(run -> run.pass(signal));
+        if (runs.isEmpty() && signal.asksToEnd()) {
+            endRequest = OptionalInt.of(signal.exitCode);
+        }
+    }
+
+    /** Before its start, any reader is somebody else. */
+    @Override
+    boolean haveEnded() {
+        return hasStarted && super.haveEnded();
+    }
+}

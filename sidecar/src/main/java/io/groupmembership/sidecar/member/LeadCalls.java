@@ -1,0 +1,83 @@
+package io.groupmembership.sidecar.member;
+
+import java.time.Duration;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import java.io.IOException;
+import java.util.List;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import java.util.Optional;
+import io.groupmembership.sidecar.rules.Repeated;
+import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.lease.Candidacy.Step;
+import java.util.UUID;
+/** Sends the requests that the {@link Candidacy} calls for. */
+final class LeadCalls {
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+    private final NodeList nodes;
+    private final GroupPath path;
+    private final StatusBoard board;
+    private final UUID keyPrefix = UUID.randomUUID();
+
+    LeadCalls(NodeList nodes, GroupPath path, StatusBoard board) {
+        this.nodes = nodes;
+        this.path = path;
+        this.board = board;
+    }
+
+    void sendNext() throws InterruptedException {
+        Repeated.Request<Step> request = board.await(agent -> agent.life().lead().next());
+        Optional<String> failure = send(nodes.current(), path.membership(request.incarnation()), request.content());
+        board.tell(agent -> agent.life().lead().answered(failure));
+    }
+
+    private Optional<String> send(ServerUrl node, String member, Step step) {
+        try {
+            int status = switch (step) {
+                case Step.GiveUp up -> giveUp(node, member, up.token());
+                case Step.Report report -> amend(node, member, "{\"ready\":" + report.ready() + "}");
+                default -> amend(node, member, "{\"lead\":true}");
+            };
+            // 404 and 409: the incarnation has left. 422: the key has done its work, in the other form
+            if (status != 200 && status != 404 && status != 409 && status != 422) {
+                throw new IOException("HTTP status " + status);
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            nodes.failed(node);
+            String what = switch (step) {
+                case Step.GiveUp _ -> "give up the lead";
+                case Step.Report _ -> "report the check";
+                default -> "ask for the lead";
+            };
+            return Optional.of("can't " + what + ": " + node + ": " + ErrorLines.describe(e));
+        }
+    }
+
+    /**
+     * An older node refuses the token as an unknown field, and gets the request without it. All requests about one
+     * token have the same key, so even that node applies only the first of them.
+     */
+    private int giveUp(ServerUrl node, String member, long token) throws IOException {
+        String key = keyPrefix + "-" + token;
+        int status = status(node, NodeRequest.write("POST", member, key, "{\"lead\":false,\"token\":" + token + "}"));
+        return status == 400 ? status(node, NodeRequest.write("POST", member, key, "{\"lead\":false}")) : status;
+    }
+
+    private int amend(ServerUrl node, String member, String change) throws IOException {
+        return status(node, new NodeRequest("POST", member, List.of(), change));
+    }
+
+    private int status(ServerUrl node, NodeRequest request) throws IOException {
+        try (HttpCall call = nodes.call(node)) {
+            call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
+            if (call.status() >= 500) {
+                throw new IOException(call.problem().detail());
+            }
+            return call.status();
+        }
+    }
+}

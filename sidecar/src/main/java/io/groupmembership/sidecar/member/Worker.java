@@ -1,0 +1,40 @@
+package io.groupmembership.sidecar.member;
+
+import java.time.Duration;
+/** A thread that repeats one step until it is closed. */
+public final class Worker implements AutoCloseable {
+    private static final Duration END_LIMIT = Duration.ofMillis(500);
+
+    public interface Step {
+        void run() throws InterruptedException;
+    }
+
+    private final Thread thread;
+
+    public Worker(String name, Step step) {
+        thread = Thread.ofPlatform().name(name).daemon().stackSize(512 * 1024).start(() -> {
+            try {
+                while (!Thread.interrupted()) {
+                    step.run();
+                }
+            } catch (InterruptedException e) {
+                // closed
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+
+    /** Also gives the step a moment to clean up. */
+    public void closeAndWait() {
+        close();
+        try {
+            boolean _ = thread.join(END_LIMIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,302 @@
+package io.groupmembership.sidecar.member;
+
+import io.groupmembership.sidecar.rules.AgentState;
+import java.util.ArrayList;
+import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.sidecar.rules.Commands;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import java.time.Duration;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.sidecar.rules.Leaving;
+import java.util.List;
+import io.groupmembership.sidecar.ManualClock;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.groupmembership.sidecar.rules.PerShard;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.sidecar.rules.Signal;
+import org.junit.jupiter.api.Test;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.groupmembership.sidecar.rules.WhileLeader;
+import static org.assertj.core.api.Assertions.assertThat;
+/** The exit codes and signals of each way to run a command, without processes or threads. */
+class CommandsTest {
+    private static final Duration LEASE = Duration.ofSeconds(12);
+    private static final Duration STOP_TIME = Duration.ofSeconds(2);
+
+    private final ManualClock clock = new ManualClock();
+    private final TestSettings settings = new TestSettings();
+    private final List<String> said = new ArrayList<>();
+    private final List<Started> runs = new ArrayList<>();
+    private final List<Leaving.Request> goodbyes = new ArrayList<>();
+    private StatusBoard board = settings.board(clock);
+    private OptionalInt exitCode = OptionalInt.empty();
+
+    /** What a launcher was told. */
+    private final class Started implements Run.Launcher {
+        final Commands.Order.Start order;
+        final List<String> told = new ArrayList<>();
+        Run.Status status = Run.Status.RUNNING;
+
+        Started(Commands.Order.Start order) {
+            this.order = order;
+        }
+
+        @Override
+        public long pid() {
+            return 7;
+        }
+
+        @Override
+        public void setDeadlines(long terminateAtNanos, long killAtNanos) {
+            told.add(killAtNanos == 0 ? "kill" : terminateAtNanos == 0 ? "stop" : "extend");
+        }
+
+        @Override
+        public void send(Signal signal) {
+            told.add("send " + signal);
+        }
+
+        @Override
+        public void pass(Signal signal) {
+            told.add("pass " + signal);
+        }
+
+        @Override
+        public void release() {
+            told.add("release");
+        }
+
+        void reports(UnaryOperator<Run.Status> change) {
+            status = change.apply(status);
+            board.tell(_ -> order.run().reported(status));
+            settle();
+        }
+
+        void ends(int code) {
+            reports(before -> before.ended(code, Optional.empty()));
+        }
+    }
+
+    private void start(String mode) {
+        settings.hasCommand = !mode.equals("none");
+        if (mode.equals("leader") || mode.equals("job")) {
+            settings.whileLeader = Optional.of(new WhileLeader.Options(STOP_TIME, false, mode.equals("job"), Duration.ZERO));
+        }
+        settings.perShard = Optional.of(STOP_TIME).filter(_ -> mode.equals("shards"));
+        board = settings.board(clock, said::add, said::add);
+        StatusBoardAccess.admit(board, 17, 3);
+    }
+
+    private Started running(String mode) {
+        start(mode);
+        StatusBoardAccess.view(board, 3, true, null);
+        confirm();
+        list(1, new Grant(0, 40));
+        return runs.getFirst();
+    }
+
+    private void list(long position, Grant... kept) {
+        boolean _ = board.apply(
+                agent -> agent.shards().listed(17, new ShardList(position, 4, PerShard.MAX_SHARDS, List.of(kept), List.of())));
+        settle();
+    }
+
+    private void confirm() {
+        StatusBoardAccess.confirmed(board, 17, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
+        settle();
+    }
+
+    private void signal(Signal signal) {
+        board.tell(agent -> agent.commands().signalled(signal));
+        settle();
+    }
+
+    private void pass(Duration time) {
+        clock.advance(time);
+        settle();
+    }
+
+    /** Carries out the orders, and accepts a goodbye. */
+    private void settle() {
+        board.tell(agent -> {
+            for (long version = -1; version != agent.version() && exitCode.isEmpty(); ) {
+                version = agent.version();
+                switch (agent.commands().next().orElse(null)) {
+                    case Commands.Order.Exit exit -> exitCode = OptionalInt.of(exit.code());
+                    case Commands.Order.Start start -> {
+                        runs.add(new Started(start));
+                        start.run().started(runs.getLast());
+                        version = -1;
+                    }
+                    case null -> answerErrand(agent);
+                }
+            }
+        });
+    }
+
+    private void answerErrand(AgentState agent) {
+        switch (agent.life().next().orElse(null)) {
+            case Errand.SayGoodbye goodbye -> {
+                goodbyes.add(goodbye.request());
+                boolean _ = goodbye.leaving().answered(200, "");
+            }
+            case Errand.Follow follow -> {
+                boolean _ = follow.following().ended(200, Optional.empty());
+            }
+            case null, default -> {}
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(nullValues = "-", textBlock = """
+        none,   TERM, 0
+        none,   INT,  0
+        none,   HUP,  0
+        none,   USR1, -
+        member, TERM, 143
+        member, INT,  130
+        member, HUP,  129
+        member, WINCH, -
+        leader, TERM, 143
+        leader, INT,  130
+        leader, HUP,  -
+        leader, USR1, -
+        job,    HUP,  129
+        shards, TERM, 0
+        shards, INT,  0
+        shards, HUP,  -
+        """)
+    void aSignalBeforeTheCommandRuns(String mode, Signal signal, @Nullable Integer expected) {
+        start(mode);
+        signal(signal);
+
+        assertThat(exitCode).isEqualTo(expected == null ? OptionalInt.empty() : OptionalInt.of(expected));
+        assertThat(goodbyes).hasSize(expected == null ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        member, TERM, pass TERM, 9
+        member, USR1, pass USR1, 9
+        leader, TERM, pass TERM, 9
+        leader, HUP,  pass HUP,  9
+        job,    INT,  pass INT,  9
+        shards, TERM, stop,      0
+        shards, INT,  stop,      0
+        """)
+    void aSignalWhileItRuns(String mode, Signal signal, String effect, int expected) {
+        Started run = running(mode);
+        signal(signal);
+        assertThat(run.told).containsExactly(effect);
+        assertThat(exitCode).isEmpty();
+
+        run.ends(9);
+
+        assertThat(exitCode).hasValue(expected);
+        assertThat(goodbyes).extracting(Leaving.Request::kind).containsExactly(Leaving.Kind.LEAVE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"member, stop", "leader, kill", "job, kill", "shards, kill"})
+    void aMemberThatIsReplacedEndsItsCommandFirst(String mode, String effect) {
+        Started run = running(mode);
+        StatusBoardAccess.removed(board, 4, "replaced");
+        settle();
+        assertThat(run.told).containsExactly(effect);
+        assertThat(exitCode).isEmpty();
+
+        run.ends(0);
+
+        assertThat(exitCode).hasValue(ExitCode.TAKEN_AWAY);
+        assertThat(goodbyes).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "leader", "shards"})
+    void aCommandThatCannotStart(String mode) {
+        start(mode);
+        StatusBoardAccess.view(board, 3, true, null);
+        StatusBoardAccess.confirmed(board, 17, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
+        board.tell(agent -> {
+            Optional<Commands.Order> first = agent.commands().next();
+            boolean _ = agent.shards().listed(17, new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of()));
+            ((Commands.Order.Start) first.or(agent.commands()::next).orElseThrow()).run().notStarted(Optional.of("no such file"));
+        });
+        settle();
+
+        assertThat(exitCode).hasValue(127);
+        assertThat(said).contains("gm join: can't start the command: no such file");
+    }
+
+    @Test
+    void aMembersCommandMayLeaveProcessesBehind() {
+        Started run = running("member");
+        pass(Duration.ofSeconds(3));
+        run.reports(status -> status.exited(4));
+
+        assertThat(exitCode).hasValue(4);
+        assertThat(run.told).containsExactly("release");
+        assertThat(goodbyes.getFirst().command()).contains(new CommandResult(4, 3_000));
+    }
+
+    @Test
+    void aJobThatLosesTheLeadHasNotSucceeded() {
+        Started run = running("job");
+        StatusBoardAccess.drained(board, 17);
+        settle();
+        run.ends(0);
+
+        assertThat(exitCode).hasValue(ExitCode.TAKEN_AWAY);
+    }
+
+    @Test
+    void aJobThatIsNeverConfirmedFails() {
+        start("job");
+        pass(Duration.ofSeconds(30));
+
+        assertThat(exitCode).hasValue(ExitCode.REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leader", "shards"})
+    void nothingIsHandedOverIfTheLauncherFallsSilent(String mode) {
+        running(mode);
+        pass(LEASE);
+        confirm();
+        pass(Duration.ofSeconds(5));
+        assertThat(exitCode).as("its last message may be on its way").isEmpty();
+        pass(Duration.ofSeconds(1));
+        pass(Duration.ofSeconds(3));
+
+        assertThat(exitCode).hasValue(ExitCode.REFUSED);
+        assertThat(goodbyes).extracting(Leaving.Request::kind).doesNotContain(Leaving.Kind.LEAVE).isNotEmpty();
+        assertThat(said).anyMatch(line -> line.contains("the command's launcher does not answer"));
+        assertThat(said).noneMatch(line -> line.startsWith("stopped"));
+    }
+
+    @Test
+    void aShardsCommandStartsAgainWithItsTokenAfterGrowingPauses() {
+        running("shards");
+        for (int seconds : List.of(1, 2, 4, 8, 16, 30, 30)) {
+            int before = runs.size();
+            runs.getLast().ends(1);
+            clock.advance(Duration.ofSeconds(seconds).minusMillis(1));
+            confirm();
+            assertThat(runs).hasSize(before);
+            pass(Duration.ofMillis(1));
+            assertThat(runs).hasSize(before + 1);
+        }
+
+        assertThat(runs.getLast().order.variables())
+                .isEqualTo(Map.of("GM_SHARD", "0", "GM_SHARD_COUNT", "4", "GM_FENCING_TOKEN", "40", "GM_INCARNATION", "17"));
+    }
+}

@@ -1,0 +1,126 @@
+package io.groupmembership.sidecar.member;
+
+import io.groupmembership.sidecar.rules.AgentParts;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.groupmembership.sidecar.rules.Health;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.clock.LeaseClock;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.sidecar.rules.OnFence;
+import java.util.Optional;
+import java.util.Random;
+import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.WhileLeader;
+/** Of the member payments/a. A test may change them at any time. */
+public final class TestSettings implements Settings {
+    public volatile HeartbeatMode heartbeat = HeartbeatMode.UDP;
+    public volatile boolean isPod;
+    public volatile int nodeCount = 1;
+    public volatile boolean waitsWhenReplaced;
+    public volatile boolean hasCommand;
+    public volatile OnFence onFence = OnFence.NOTIFY;
+    public volatile Optional<WhileLeader.Options> whileLeader = Optional.empty();
+    public volatile Optional<Duration> perShard = Optional.empty();
+    public volatile StopMethod stop = StopMethod.USUAL;
+    public volatile Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
+
+    public static TestSettings withoutLease() {
+        TestSettings settings = new TestSettings();
+        settings.heartbeat = HeartbeatMode.TCP;
+        return settings;
+    }
+
+    public static TestSettings of(StatusBoard board) {
+        return (TestSettings) board.settings();
+    }
+
+    public StatusBoard board(LeaseClock clock) {
+        return board(clock, _ -> {}, _ -> {});
+    }
+
+    public StatusBoard board(LeaseClock clock, Consumer<String> lines, Consumer<String> errors) {
+        return new StatusBoard(this, new AgentParts(Machine.UNKNOWN, new Random(3)), lines, new ErrorLines(errors), clock);
+    }
+
+    @Override
+    public String group() {
+        return "payments";
+    }
+
+    @Override
+    public String memberId() {
+        return "a";
+    }
+
+    @Override
+    public String memberName() {
+        return "payments/a";
+    }
+
+    @Override
+    public boolean isNamed() {
+        return true;
+    }
+
+    @Override
+    public boolean isPod() {
+        return isPod;
+    }
+
+    @Override
+    public int nodeCount() {
+        return nodeCount;
+    }
+
+    @Override
+    public HeartbeatMode heartbeat() {
+        return heartbeat;
+    }
+
+    @Override
+    public boolean waitsWhenReplaced() {
+        return waitsWhenReplaced;
+    }
+
+    @Override
+    public boolean hasCommand() {
+        return hasCommand;
+    }
+
+    @Override
+    public OnFence onFence() {
+        return onFence;
+    }
+
+    @Override
+    public Optional<WhileLeader.Options> whileLeader() {
+        return whileLeader;
+    }
+
+    @Override
+    public Optional<Duration> perShard() {
+        return perShard;
+    }
+
+    @Override
+    public StopMethod stop() {
+        return stop;
+    }
+
+    @Override
+    public Optional<Health.Timing> check() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean joinsOnceOnly() {
+        return false;
+    }
+
+    @Override
+    public Optional<Duration> replacesAfter() {
+        return replacesAfter;
+    }
+}
