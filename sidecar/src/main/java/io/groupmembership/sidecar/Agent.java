@@ -1,16 +1,16 @@
 package io.groupmembership.sidecar;
 
 import io.groupmembership.sidecar.command.Child;
-import io.groupmembership.sidecar.rules.Commands;
-import io.groupmembership.sidecar.member.ErrorLines;
-import java.io.IOException;
 import io.groupmembership.sidecar.command.Launch;
-import java.util.Optional;
+import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.Worker;
-import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Commands;
 import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.Run;
+import java.io.IOException;
+import java.util.Optional;
 
 /** Carries out the orders of {@link Commands} on the main thread, until the agent exits. */
 record Agent(StatusBoard board, Launch launch, OutputLines lines, ErrorLines errors) {

@@ -1,12 +1,7 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.sidecar.rules.Check;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.Life;
-import io.groupmembership.sidecar.member.Worker;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.clock.BootClock;
@@ -21,22 +16,21 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.command.Launch;
-import io.groupmembership.sidecar.rules.PerShard;
-import io.groupmembership.sidecar.rules.WhileLeader;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AddressChoice;
-import io.groupmembership.sidecar.rules.ApplicationState;
 import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.Heartbeats;
 import io.groupmembership.sidecar.member.Membership;
-import io.groupmembership.sidecar.member.OutputLines;
-import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.rules.Check;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.Life;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -45,10 +39,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a member's agent, according to its options. */
 record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, StatusBoard board) {

@@ -1,16 +1,15 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.protocol.PodRun;
-import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.WhileLeader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +56,11 @@ record AgentOptions(
         boolean keep,
         Optional<WhileLeader.Options> whileLeader,
         Optional<Duration> perShard,
+        boolean movesFailing,
         Optional<CheckOptions> check,
         StopMethod stop,
-        List<String> command) implements Settings {
+        List<String> command)
+        implements Settings {
     /** The member's name for people: group/memberId, preceded by the namespace unless it is the default. */
     @Override
     public String memberName() {

@@ -30,47 +30,6 @@ final class OptionsReader {
     private static final String DEFAULT_SERVERS = "http://127.0.0.1:7701,http://127.0.0.1:7702,http://127.0.0.1:7703";
     private static final int MAX_SERVERS = 32;
 
-    /** The options, and the environment variable for each ("" if there is none). */
-    private static final Map<String, String> FLAGS = Map.ofEntries(
-            Map.entry("--group", "GM_GROUP"),
-            Map.entry("--id", "GM_MEMBER_ID"),
-            Map.entry("--namespace", "GM_NAMESPACE"),
-            Map.entry("--server", "GM_SERVER"),
-            Map.entry("--server-name", "GM_SERVER_NAME"),
-            Map.entry("--ca", "GM_CA"),
-            Map.entry("--certificate", "GM_CERTIFICATE"),
-            Map.entry("--key", "GM_KEY"),
-            Map.entry("--token-file", "GM_TOKEN_FILE"),
-            Map.entry("--address", "GM_ADDRESS"),
-            Map.entry("--heartbeat", "GM_HEARTBEAT"),
-            Map.entry("--heartbeat-address", "GM_HEARTBEAT_ADDRESS"),
-            Map.entry("--heartbeat-listen", "GM_HEARTBEAT_LISTEN"),
-            Map.entry("--listen", "GM_LISTEN"),
-            Map.entry("--pass-through", "GM_PASS_THROUGH"),
-            Map.entry("--probe-listen", "GM_PROBE_LISTEN"),
-            Map.entry("--on-fence", "GM_ON_FENCE"),
-            Map.entry("--when-replaced", "GM_WHEN_REPLACED"),
-            Map.entry("--while-leader", "GM_WHILE_LEADER"),
-            Map.entry("--per-shard", ""),
-            Map.entry("--stop-time", "GM_STOP_TIME"),
-            Map.entry("--stop-signal", "GM_STOP_SIGNAL"),
-            Map.entry("--stop-target", "GM_STOP_TARGET"),
-            Map.entry("--stop-grace", "GM_STOP_GRACE"),
-            Map.entry("--stop-command", ""),
-            Map.entry("--or-skip", ""),
-            Map.entry("--hold", ""),
-            Map.entry("--check", "GM_CHECK"),
-            Map.entry("--check-ca", "GM_CHECK_CA"),
-            Map.entry("--check-host", "GM_CHECK_HOST"),
-            Map.entry("--check-interval", "GM_CHECK_INTERVAL"),
-            Map.entry("--check-timeout", "GM_CHECK_TIMEOUT"),
-            Map.entry("--check-failures", "GM_CHECK_FAILURES"),
-            Map.entry("--check-start", "GM_CHECK_START"),
-            Map.entry("--metadata", ""));
-
-    private static final Set<String> WITHOUT_VALUE =
-            Set.of("--no-listen", "--pass-through", "--keep", "--while-leader", "--per-shard", "--or-skip");
-
     /** Environment variables that Kubernetes sets for a sidecar, and the metadata keys for them. */
     private static final Map<String, String> POD_METADATA =
             Map.of("GM_POD_UID", "kubernetes.io/pod-uid", "GM_K8S_NODE", "kubernetes.io/node");
@@ -105,7 +64,7 @@ final class OptionsReader {
     private UsageException named(UsageException e) {
         String message = String.valueOf(e.getMessage());
         String flag = message.substring(0, Math.max(0, message.indexOf(':')));
-        String variable = FLAGS.getOrDefault(flag, "");
+        String variable = Flags.variableOf(flag);
         return given.containsKey(flag) || environment.getOrDefault(variable, "").isEmpty()
                 ? e
                 : new UsageException(variable + message.substring(flag.length()));
@@ -121,10 +80,6 @@ final class OptionsReader {
                 }
                 return;
             }
-            if (WITHOUT_VALUE.contains(argument)) {
-                given.put(argument, "true");
-                continue;
-            }
             if (!argument.startsWith("-")) {
                 takeGroup(argument);
                 continue;
@@ -132,15 +87,19 @@ final class OptionsReader {
             int equals = argument.indexOf('=');
             boolean joined = argument.startsWith("--") && equals > 0;
             String flag = joined ? argument.substring(0, equals) : argument;
-            if (!FLAGS.containsKey(flag)) {
-                throw new UsageException(printable(argument) + ": no such option, see gm join --help");
+            Flags.Flag declared = Flags.named(flag)
+                    .orElseThrow(() -> new UsageException(printable(argument) + ": no such option, see gm join --help"));
+            if (!joined && !declared.takesValue()) {
+                given.put(flag, "true");
+                continue;
             }
             if (!joined && (i + 1 == arguments.size() || arguments.get(i + 1).equals("--"))) {
                 throw new UsageException(flag + ": requires a value");
             }
             String value = joined ? argument.substring(equals + 1) : arguments.get(++i);
             if (flag.equals("--metadata")) {
-                addMetadata("--metadata", value);
+                given.put(flag, value);
+                addMetadata(flag, value);
             } else if (given.put(flag, value) != null) {
                 throw new UsageException(flag + ": is given twice");
             }
@@ -233,6 +192,7 @@ final class OptionsReader {
                 keep(mode.get()),
                 whileLeader(mode.get()),
                 perShard(mode.get()),
+                isSet("--move-failing"),
                 applicationCheck(mode.get()),
                 new SupervisionOptions(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
@@ -481,7 +441,7 @@ final class OptionsReader {
         if (argument != null) {
             return argument;
         }
-        String variable = FLAGS.getOrDefault(flag, "");
+        String variable = Flags.variableOf(flag);
         String inherited = environment.get(variable);
         return inherited == null || inherited.isBlank() ? null : inherited;
     }

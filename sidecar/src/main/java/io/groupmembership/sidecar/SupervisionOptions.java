@@ -5,8 +5,8 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
-import io.groupmembership.sidecar.rules.WhileLeader;
 import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.WhileLeader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +56,7 @@ record SupervisionOptions(OptionsReader given) {
     /** The stop time. */
     Optional<Duration> perShard() throws UsageException {
         if (!given.isSet("--per-shard")) {
+            refuseWithout("--per-shard", "--move-failing");
             return Optional.empty();
         }
         if (given.isSet("--while-leader")) {

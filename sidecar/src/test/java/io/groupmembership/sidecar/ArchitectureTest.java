@@ -1,22 +1,22 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.groupmembership.sidecar.member.StatusBoard;
-import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.AgentState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
@@ -54,16 +54,22 @@ class ArchitectureTest {
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String own = file.getFileName().toString().replace(".java", ".class");
-                assertThat(Files.readString(file)).as("%s", file).doesNotContainPattern("synchronized \\((?!this\\)|" + own + ")");
+                assertThat(Files.readString(file))
+                        .as("%s", file)
+                        .doesNotContainPattern("synchronized \\((?!this\\)|" + own + ")");
             }
         }
     }
 
     @Test
     void onlyTheBoardKeepsTheState() {
-        fields().that().haveRawType(AgentState.class)
-                .and().areDeclaredInClassesThat().resideOutsideOfPackage("..rules")
-                .should().beDeclaredIn(StatusBoard.class)
+        fields().that()
+                .haveRawType(AgentState.class)
+                .and()
+                .areDeclaredInClassesThat()
+                .resideOutsideOfPackage("..rules")
+                .should()
+                .beDeclaredIn(StatusBoard.class)
                 .check(AGENT);
     }
 }

@@ -1,5 +1,7 @@
 package io.groupmembership.cli.check;
 
+import io.groupmembership.protocol.api.ShardTable;
+import io.groupmembership.cli.show.Table;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
@@ -70,6 +72,7 @@ final class ClusterCheck {
                         : Finding.ok("a majority is up; " + nodes.leader() + " leads"));
         live(nodes.nodes());
         members(nodes.nodes(), groups.groups());
+        groups.groups().forEach(this::shards);
         findings.addAll(LimitsCheck.run(limits));
         findings.addAll(NamespaceCheck.run(client));
     }
@@ -99,6 +102,16 @@ final class ClusterCheck {
             findings.add(Finding.warning(
                     "if one more of the " + size + " nodes fails, nobody can join or be removed",
                     down.isEmpty() ? "run three or five nodes" : "bring back the nodes that are down"));
+        }
+    }
+
+    private void shards(Groups.Group group) {
+        ShardTable.ShardProblem problem = group.shards() == null ? null : group.shards().problem();
+        // the others pass by themselves
+        if (problem != null && !Set.of("Assigning", "Resizing").contains(problem.reason())) {
+            findings.add(Finding.warning(
+                    "the shards of " + group.namespace() + "/" + group.group() + ": " + Table.printable(problem.detail()),
+                    "see gm shards " + group.group() + " --namespace " + group.namespace()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.groupmembership.cli.groups;
 
+import java.util.Arrays;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
@@ -173,9 +175,17 @@ public final class ShardsCommand implements Callable<Integer> {
                         + why(table));
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {
-            Table rows = new Table("MEMBER", "ADDRESS", "COUNT", "SHARDS");
-            owners.forEach(owner ->
-                    rows.row(owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards())));
+            boolean fails = owners.stream().anyMatch(owner -> owner.failures() != null);
+            int columns = fails ? 5 : 4;
+            Table rows = new Table(Arrays.copyOf(new String[] {"MEMBER", "ADDRESS", "COUNT", "SHARDS", "FAILED HERE"}, columns));
+            for (ShardTable.ShardOwner owner : owners) {
+                List<Integer> failed = Objects.requireNonNullElse(owner.failures(), List.<ShardFailure>of()).stream()
+                        .map(ShardFailure::shard)
+                        .sorted()
+                        .toList();
+                Object[] cells = {owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards()), ranges(failed)};
+                rows.row(Arrays.copyOf(cells, columns));
+            }
             rows.print(invocation.out());
         }
     }

@@ -1,5 +1,7 @@
 package io.groupmembership.membership;
 
+import java.util.Optional;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.List;
 import java.util.Map;
@@ -124,9 +126,15 @@ public sealed interface Command {
      *
      * @param capacity how many shards it takes at most
      * @param released has no effect on a later grant, so the request may be repeated or arrive late
+     * @param failures replace the member's earlier ones
      */
-    record ReportShards(GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released)
-            implements Command {}
+    record ReportShards(
+            GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released, Optional<List<ShardFailure>> failures)
+            implements Command {
+        public ReportShards(GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released) {
+            this(group, memberId, incarnation, capacity, released, Optional.empty());
+        }
+    }
 
     /**
      * A node registers, or changes its addresses. A new node is live; one that was declared down becomes live only with

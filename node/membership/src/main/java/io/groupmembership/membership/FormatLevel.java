@@ -28,7 +28,7 @@ public enum FormatLevel {
     SHARDS(7, 8),
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
-     * have limits, and can be deleted. The state records who led, what each change did, and how commands ended.
+     * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and which shards fail.
      */
     SEAT_MOVES(8, 9);
 
@@ -64,7 +64,8 @@ public enum FormatLevel {
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
             case Command.MoveSeats _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;
-            case Command.PutShards _, Command.MoveShards _, Command.ReportShards _, Command.IfOwner _ -> SHARDS;
+            case Command.PutShards _, Command.MoveShards _, Command.IfOwner _ -> SHARDS;
+            case Command.ReportShards report -> report.failures().isPresent() ? SEAT_MOVES : SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
             case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
             case Command.Leave leave -> leave.evidence().equals(Evidence.NONE) ? LEASES : SEAT_MOVES;

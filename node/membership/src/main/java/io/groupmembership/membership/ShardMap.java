@@ -43,12 +43,12 @@ public final class ShardMap {
         return summary.describe(
                 nowMillis,
                 summary.takers().stream()
-                        .map(ShardSummary.Taker::member)
-                        .map(member -> new ShardTable.ShardOwner(
-                                member.memberId(),
-                                member.incarnation(),
-                                member.spec().address(),
-                                byOwner.getOrDefault(member.incarnation(), List.of())))
+                        .map(taker -> new ShardTable.ShardOwner(
+                                taker.member().memberId(),
+                                taker.member().incarnation(),
+                                taker.member().spec().address(),
+                                byOwner.getOrDefault(taker.member().incarnation(), List.of()),
+                                taker.failures().isEmpty() ? null : taker.failures()))
                         .toList());
     }
 }

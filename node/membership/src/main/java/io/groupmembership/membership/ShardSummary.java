@@ -1,5 +1,7 @@
 package io.groupmembership.membership;
 
+import java.util.Optional;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.ShardTable.ShardProblem;
 import java.util.IntSummaryStatistics;
@@ -26,8 +28,13 @@ public record ShardSummary(
      * A member that takes shards, or still has some.
      *
      * @param capacity 0 if it can't get shards now
+     * @param failing those of its failures whose shards it still owns
      */
-    public record Taker(Member member, int capacity, int held) {}
+    public record Taker(Member member, int capacity, int held, List<ShardFailure> failures, List<ShardFailure> failing) {
+        public Taker(Member member, int capacity, int held) {
+            this(member, capacity, held, List.of(), List.of());
+        }
+    }
 
     /** False if members only ask for some. */
     public boolean hasShards() {
@@ -53,6 +60,18 @@ public record ShardSummary(
                 owners);
     }
 
+    private Optional<ShardProblem> failing() {
+        int others = takers.stream().mapToInt(taker -> taker.failing.size()).sum() - 1;
+        return takers.stream().filter(taker -> !taker.failing.isEmpty()).findFirst().map(taker -> {
+            ShardFailure first = taker.failing.getFirst();
+            return new ShardProblem(
+                    "Failing",
+                    "the command of shard " + first.shard() + " keeps failing on " + taker.member.memberId()
+                            + " with exit code " + first.exitCode()
+                            + (others == 0 ? "" : others == 1 ? ", and so does 1 more" : ", and so do " + others + " more"));
+        });
+    }
+
     private @Nullable ShardProblem problem(int able, long nowMillis) {
         if (recalled > 0 && nowMillis - movedAtMillis > leaseMillis + STUCK_MARGIN_MILLIS) {
             return new ShardProblem("Stuck", "an owner does not release its shards: its agent may not reach the nodes");
@@ -61,7 +80,7 @@ public record ShardSummary(
             return new ShardProblem("Resizing", "the count changes to " + nextCount + " once all shards are released");
         }
         if (owned == count) {
-            return null;
+            return failing().orElse(null);
         }
         if (able == 0) {
             return new ShardProblem("NoTakers", "no member that is ready and not drained asks for shards");

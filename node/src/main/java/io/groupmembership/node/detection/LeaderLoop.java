@@ -1,5 +1,7 @@
 package io.groupmembership.node.detection;
 
+import java.util.function.BooleanSupplier;
+import io.groupmembership.membership.detection.LeaderRounds;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
@@ -58,8 +60,47 @@ public final class LeaderLoop implements AutoCloseable {
     public static final String RETURNS = "";
 
     /** The state of a term in which this node leads. */
-    private record LeaderTerm(
-            long term, NodeLiveness roll, RemovalBatcher cut, SeatVotes votes, ReturningMembers returning) {}
+    private record LeaderTerm(long term, LeaderRounds rounds, ReturningMembers returning) {}
+
+    private final class TermLog implements LeaderRounds.Log {
+        private final long term;
+
+        TermLog(long term) {
+            this.term = term;
+        }
+
+        @Override
+        public <T> T read(Function<MembershipState, T> reader) {
+            return raft.read(reader);
+        }
+
+        @Override
+        public BooleanSupplier proposeAboutNodes(List<Command> commands) {
+            return all(commands.stream().map(command -> propose(term, command)))::isDone;
+        }
+
+        @Override
+        public BooleanSupplier proposeAboutSeats(List<Command> commands) {
+            CompletableFuture<Void> ending = all(commands.stream()
+                    .flatMap(command -> command instanceof Command.Remove(List<Command.Target> targets)
+                            ? explained(targets).stream()
+                            : Stream.of(command))
+                    .map(command -> raft.submitInTerm(term, command)));
+            // the reports for the next step may arrive first
+            var _ = ending.thenRun(() -> voted(List.of()));
+            commands.forEach(LeaderLoop::logEnd);
+            return ending::isDone;
+        }
+
+        @Override
+        public BooleanSupplier remove(List<Command.Target> targets) {
+            return all(explained(targets).stream().map(LeaderLoop.this::remove))::isDone;
+        }
+
+        private static CompletableFuture<Void> all(Stream<CompletableFuture<Result>> proposals) {
+            return CompletableFuture.allOf(proposals.toArray(CompletableFuture[]::new));
+        }
+    }
 
     private final class Returns implements ReturningMembers.Actions {
         @Override
@@ -107,18 +148,6 @@ public final class LeaderLoop implements AutoCloseable {
     private final SettlingNodes settlingNodes = new SettlingNodes();
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("leader-duty").daemon().factory());
-
-    /**
-     * The latest proposal. The next one waits until this is committed or this node no longer leads: Ratis checks
-     * whether its leader still has a majority only while nothing new is added to the log.
-     */
-    private CompletableFuture<Void> proposed = CompletableFuture.completedFuture(null);
-
-    /** The latest removals. The next ones wait for them, so that a slow log does not get the same members twice. */
-    private CompletableFuture<Void> removing = CompletableFuture.completedFuture(null);
-
-    /** The latest commands about members with three seats. The next ones wait for them, like removals. */
-    private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
 
     /** Whether the votes are about to be counted: once for all reports that wait. */
     private boolean isCountQueued;
@@ -168,19 +197,16 @@ public final class LeaderLoop implements AutoCloseable {
     // ---- reports of nodes; dropped if too many wait
 
     public void heard(PeerMessage.Report report) {
-        hear(now -> {
-            now.roll().heard(report.beat(), raft.configuredNodes(), clock.getAsLong());
-            now.cut().missing(report.beat().nodeId(), report.missing(), clock.getAsLong());
-        });
+        hear(now -> now.rounds().heard(report.beat(), report.missing(), raft.configuredNodes(), clock.getAsLong()));
     }
 
     public void suspected(List<Command.Target> targets) {
-        hear(now -> targets.forEach(target -> now.cut().suspected(target, clock.getAsLong())));
+        hear(now -> targets.forEach(target -> now.rounds().suspected(target, clock.getAsLong())));
     }
 
     public void voted(List<PeerMessage.SeatReport> reports) {
         hear(now -> {
-            reports.forEach(report -> now.votes().heard(report, clock.getAsLong()));
+            reports.forEach(report -> now.rounds().voted(report, clock.getAsLong()));
             if (!isCountQueued) {
                 isCountQueued = true;
                 executor.execute(() -> {
@@ -238,17 +264,7 @@ public final class LeaderLoop implements AutoCloseable {
                 countVotes(now);
             }
             // a recovering survivor confirms nobody until all leases that others may have granted have expired
-            if (now != null && proposed.isDone() && raft.servesClients()) {
-                List<Command> proposals = now.roll()
-                        .turn(
-                                raft.commitIndex(),
-                                raft.read(MembershipState::nodes),
-                                () -> raft.read(MembershipState::longestLeaseMillis),
-                                clock.getAsLong());
-                proposed = CompletableFuture.allOf(proposals.stream()
-                        .map(command -> propose(now.term(), command))
-                        .toArray(CompletableFuture[]::new));
-                remove(now.cut());
+            if (now != null && raft.servesClients() && now.rounds().turn(raft.commitIndex(), clock.getAsLong())) {
                 now.returning().turn(clock.getAsLong());
             }
         } catch (RuntimeException e) {
@@ -262,9 +278,9 @@ public final class LeaderLoop implements AutoCloseable {
         } else if (leading == null || leading.term() != standing.term()) {
             leading = new LeaderTerm(
                     standing.term(),
-                    new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
+                    new LeaderRounds(new TermLog(standing.term()), new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
                     new RemovalBatcher(timing),
-                    new SeatVotes(clock.getAsLong()),
+                    new SeatVotes(clock.getAsLong())),
                     new ReturningMembers(new Returns(), clock.getAsLong()));
         }
     }
@@ -286,7 +302,6 @@ public final class LeaderLoop implements AutoCloseable {
                 && record.hashKey().equals(wanted.hashKey());
     }
 
-    /** Proposes a command for this term only: the leader's findings are not passed on to the next leader. */
     private CompletableFuture<Result> propose(long term, Command command) {
         CompletableFuture<Result> agreed = raft.submitInTerm(term, command);
         return command instanceof Command.NodeDown down
@@ -302,22 +317,7 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     private void countVotes(LeaderTerm now) {
-        now.votes().turned(clock.getAsLong());
-        if (!ending.isDone() || !raft.servesClients()) {
-            return;
-        }
-        List<Command> due = raft.read(state -> now.votes().due(state, clock.getAsLong()));
-        if (!due.isEmpty()) {
-            ending = CompletableFuture.allOf(due.stream()
-                    .flatMap(command -> command instanceof Command.Remove(List<Command.Target> targets)
-                            ? explained(targets).stream()
-                            : Stream.of(command))
-                    .map(command -> raft.submitInTerm(now.term(), command))
-                    .toArray(CompletableFuture[]::new));
-            // the reports for the next step may arrive first
-            var _ = ending.thenRun(() -> voted(List.of()));
-            due.forEach(LeaderLoop::logEnd);
-        }
+        now.rounds().countVotes(raft.servesClients(), clock.getAsLong());
     }
 
     private static void logEnd(Command command) {
@@ -334,20 +334,11 @@ public final class LeaderLoop implements AutoCloseable {
         }
     }
 
-    private void remove(RemovalBatcher cut) {
-        if (removing.isDone()) {
-            List<Command.Target> due = raft.read(state -> cut.due(state, clock.getAsLong()));
-            removing = CompletableFuture.allOf(
-                    explained(due).stream().map(this::remove).toArray(CompletableFuture[]::new));
-        }
-    }
-
     /** Packs the removals after their causes are added, because those take room too. */
     private List<Command.Remove> explained(List<Command.Target> targets) {
         return RemoveCommands.of(targets.stream().map(explainer).toList());
     }
 
-    /** If a removal is lost, its members are suspected again. */
     private CompletableFuture<Result> remove(Command.Remove command) {
         int members = command.targets().size();
         LOG.info("removing {} members", members);

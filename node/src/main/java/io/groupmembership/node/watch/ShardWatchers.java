@@ -1,5 +1,6 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.http.EncodedBody;
@@ -53,6 +54,7 @@ class ShardWatchers implements StateListener {
         private final String memberId;
         private final long incarnation;
         private final AtomicBoolean behind = new AtomicBoolean(true);
+        private boolean lacksFailures;
         private boolean writing;
         private boolean ended;
 
@@ -142,16 +144,23 @@ class ShardWatchers implements StateListener {
 
     private void serve(ShardWatcher watcher) {
         if (!watcher.writing && watcher.behind.getAndSet(false)) {
+            ShardList list = list(watcher);
+            watcher.lacksFailures = list.failures() == null;
             stats.countEvents(1);
             send(
                     watcher,
                     Buffer.buffer("event: shards\ndata: ")
-                            .appendBytes(StrictJson.write(list(watcher)))
+                            .appendBytes(StrictJson.write(list))
                             .appendString("\n\n"));
         }
     }
 
+    /** Lists have failures only from a certain format level on, and no event announces that. */
     private void keepAlive(ShardWatcher watcher) {
+        if (watcher.lacksFailures && replica.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES)) {
+            watcher.behind.set(true);
+            serve(watcher);
+        }
         if (!watcher.writing) {
             send(watcher, Buffer.buffer(": keepalive\n\n"));
         }

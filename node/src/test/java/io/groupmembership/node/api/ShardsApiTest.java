@@ -50,6 +50,9 @@ class ShardsApiTest {
         POST | /members/a/shards?incarnation=1 | {}                                   | capacity
         POST | /members/a/shards?incarnation=1 | {"capacity":1,"released":[null]}     | released[0].token
         POST | /members/a/shards?incarnation=1 | {"capacity":1,"released":[{"token":1}]} | released[0].shard
+        POST | /members/a/shards?incarnation=1 | {"capacity":1,"failures":[null]}     | failures[0]
+        POST | /members/a/shards?incarnation=1 | {"capacity":1,"failures":[{"shard":1,"exitCode":256}]} | failures[0].exitCode
+        POST | /members/a/shards?incarnation=1 | {"capacity":1,"failures":[{"shard":1,"exitCode":1},{"shard":1,"exitCode":1}]} | failures[1].shard
         PUT  | /if-owner/65536/1/kv/k         | v                                     | shard
         PUT  | /if-owner/0/0/kv/k             | v                                     | token
         """)

@@ -1,13 +1,14 @@
 package io.groupmembership.sidecar.check;
 
-import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.sidecar.rules.Health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
 /** How to check the application. */
-public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start) implements Health.Timing {
+public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start)
+        implements Health.Timing {
     /** What passes. */
     public sealed interface Target {
         /**

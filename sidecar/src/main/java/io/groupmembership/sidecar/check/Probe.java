@@ -1,7 +1,5 @@
 package io.groupmembership.sidecar.check;
 
-import java.util.Optional;
-import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.TlsException;
@@ -11,15 +9,13 @@ import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.rules.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /** One look at the application, within a time limit. */
@@ -90,8 +86,8 @@ public interface Probe {
     private static void command(String script, Map<String, String> environment, Duration limit)
             throws IOException, InterruptedException {
         int exitCode = Child.runScript("exec </dev/null >/dev/null 2>&1\n" + script, environment, limit, Duration.ZERO)
-                .orElseThrow(() ->
-                        new IOException("the check's command has not ended within " + Durations.text(limit.toMillis())));
+                .orElseThrow(() -> new IOException(
+                        "the check's command has not ended within " + Durations.text(limit.toMillis())));
         if (exitCode != 0) {
             throw new IOException("the check's command exited with " + exitCode
                     + (exitCode == ExitCode.CANNOT_START

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.sidecar.rules.GroupEvent;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.groupmembership.protocol.PodRun;
+import io.groupmembership.sidecar.rules.GroupEvent;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;

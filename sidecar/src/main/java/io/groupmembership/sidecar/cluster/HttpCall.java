@@ -1,10 +1,9 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.protocol.events.EventStream;
-import java.util.function.Predicate;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.events.EventStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -26,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -303,7 +303,8 @@ public final class HttpCall implements Closeable {
      *
      * @param heard is called whenever anything arrives
      */
-    public <T> void readEvents(Duration silenceLimit, Runnable heard, EventStream.DataReader<T> reader, Predicate<T> listener)
+    public <T> void readEvents(
+            Duration silenceLimit, Runnable heard, EventStream.DataReader<T> reader, Predicate<T> listener)
             throws IOException {
         limitEachRead(silenceLimit);
         EventStream events = new EventStream(body(), heard);

@@ -1,17 +1,17 @@
 package io.groupmembership.sidecar.command;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.StopMethod;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import io.groupmembership.sidecar.rules.Run;
-import io.groupmembership.sidecar.rules.StopMethod;
+import java.util.function.Consumer;
 
 /** Starts commands. They inherit the agent's input, output and error output. */
 public final class Child {
@@ -50,7 +50,8 @@ public final class Child {
      *
      * @param grace between SIGTERM and SIGKILL if the agent is killed
      */
-    public static Optional<Integer> runScript(String script, Map<String, String> environment, Duration limit, Duration grace)
+    public static Optional<Integer> runScript(
+            String script, Map<String, String> environment, Duration limit, Duration grace)
             throws IOException, InterruptedException {
         CompletableFuture<Integer> exit = new CompletableFuture<>();
         CompletableFuture<Run.End> end = new CompletableFuture<>();

@@ -1,9 +1,6 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.rules.StopMethod;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -2,18 +2,11 @@ package io.groupmembership.sidecar.command;
 
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Signal;
-import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.sidecar.rules.StopMethod;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -31,7 +24,8 @@ final class Launched implements Run.Launcher {
     private volatile boolean released;
 
     /** The parameters are explained at {@link Child#start}. */
-    Launched(Launch launch, Run.Times times, Consumer<String> remarks, Consumer<Run.Status> reports) throws IOException {
+    Launched(Launch launch, Run.Times times, Consumer<String> remarks, Consumer<Run.Status> reports)
+            throws IOException {
         this.launch = launch;
         this.remarks = remarks;
         this.reports = reports;
@@ -116,7 +110,8 @@ final class Launched implements Run.Launcher {
             Optional<String> script = launch.stop().command();
             Optional<String> failure = script.isEmpty()
                     ? Optional.empty()
-                    : ofStopCommand(Child.runScript(script.get(), launch.environment(), Run.STOP_COMMAND_LIMIT, Run.STOP_COMMAND_LIMIT)
+                    : ofStopCommand(Child.runScript(
+                                    script.get(), launch.environment(), Run.STOP_COMMAND_LIMIT, Run.STOP_COMMAND_LIMIT)
                             .orElse(Run.KILLED));
             return survivors.isEmpty()
                     ? failure

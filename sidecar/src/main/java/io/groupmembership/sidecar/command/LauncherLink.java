@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.rules.Signal;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import io.groupmembership.sidecar.rules.Signal;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

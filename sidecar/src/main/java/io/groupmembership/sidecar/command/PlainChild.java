@@ -1,19 +1,18 @@
 package io.groupmembership.sidecar.command;
 
 import io.groupmembership.protocol.clock.BootClock;
-import java.util.function.Consumer;
-import java.util.Optional;
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Signal;
-import java.util.concurrent.locks.LockSupport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /** A command on another system than Linux. Its processes are those that still descend from the first one. */
 final class PlainChild implements Run.Launcher {

@@ -1,7 +1,6 @@
 package io.groupmembership.sidecar.command;
 
 import io.groupmembership.sidecar.rules.Signal;
-import io.groupmembership.protocol.lease.StopSignal;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.heartbeat;
 
-import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -13,6 +12,7 @@ import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
 import io.groupmembership.sidecar.member.Heartbeats;
 import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.AgentState;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;

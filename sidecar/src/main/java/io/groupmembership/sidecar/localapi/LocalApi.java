@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
@@ -10,6 +9,7 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.AgentState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -9,16 +7,18 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.GroupPath;
+import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.sidecar.member.StatusBoard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/self}: the member's state, at once, when it is as wanted, or with each change. */
@@ -48,7 +48,12 @@ final class SelfApi {
                 boolean isLauncher = query.has("launcher");
                 hold(query.reader(), started, answer, reader -> stream(reader, isLauncher, answer));
             } else {
-                send(board.apply(agent -> agent.readers().open(Promises.UNNAMED, started).answer()).orElseThrow(), answer);
+                send(
+                        board.apply(agent -> agent.readers()
+                                        .open(Promises.UNNAMED, started)
+                                        .answer())
+                                .orElseThrow(),
+                        answer);
             }
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
@@ -140,7 +145,8 @@ final class SelfApi {
         }
         Predicate<Self> isReached = goal.equals("leader") ? Self::leads : self -> self.state() == MemberState.MEMBER;
         Predicate<Self> isFinal = isReached.or(self -> self.state() == MemberState.LEFT);
-        Optional<Readers.Answer> told = await(reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
+        Optional<Readers.Answer> told = await(
+                        reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
                 .or(() -> board.apply(_ -> reader.answer()));
         if (told.isEmpty()) {
             return;
@@ -151,13 +157,16 @@ final class SelfApi {
         } else if (self.state() == MemberState.MEMBER) {
             answer.refuse(503, "not-leading", "the member does not lead after " + timeout.toSeconds() + " s");
         } else {
-            answer.refuse(503, "no-member", "the agent is not a member now, but " + self.state().word());
+            answer.refuse(
+                    503,
+                    "no-member",
+                    "the agent is not a member now, but " + self.state().word());
         }
     }
 
     /** Empty after the time limit, or once the reader has ended. */
-    private Optional<Readers.Answer> await(Readers.Reader reader, Supplier<Optional<Readers.Answer>> due, Duration limit)
-            throws InterruptedException {
+    private Optional<Readers.Answer> await(
+            Readers.Reader reader, Supplier<Optional<Readers.Answer>> due, Duration limit) throws InterruptedException {
         return board.await(_ -> Optional.of(due.get()).filter(told -> told.isPresent() || reader.hasEnded()), limit)
                 .flatMap(told -> told);
     }
@@ -170,7 +179,8 @@ final class SelfApi {
             if (told.isEmpty() && board.apply(_ -> reader.hasEnded())) {
                 return;
             }
-            String event = told.map(news -> "event: self\ndata: " + json(news, true)).orElse(": keepalive");
+            String event =
+                    told.map(news -> "event: self\ndata: " + json(news, true)).orElse(": keepalive");
             byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
             answer.chunk(bytes, bytes.length);
         }
@@ -218,8 +228,7 @@ final class SelfApi {
         writeNumber(json, "terminateAtBoottimeNanos", endsNanos == null ? null : time.terminateAt(endsNanos));
         Long ofGrace = graceEnds.isPresent() ? graceEnds.getAsLong() : null;
         writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? ofGrace : Long.valueOf(time.killAt(endsNanos)));
-        json.writeNumberField(
-                "stopSignal", board.settings().stop().signal().number());
+        json.writeNumberField("stopSignal", board.settings().stop().signal().number());
         json.writeBooleanField("stopFirst", board.settings().stop().onlyFirst());
     }
 

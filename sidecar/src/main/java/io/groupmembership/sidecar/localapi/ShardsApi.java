@@ -4,8 +4,8 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
-import io.groupmembership.sidecar.rules.OwnShards;
 import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.OwnShards;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -76,7 +76,8 @@ final class ShardsApi {
             json.writeStringField("version", Long.toString(told.version()));
             json.writeNumberField("count", told.count());
             json.writeNumberField(
-                    "leaseRemainingMillis", Math.max(0, told.untilNanos() - board.now().atNanos()) / NANOS_OF_MILLI);
+                    "leaseRemainingMillis",
+                    Math.max(0, told.untilNanos() - board.now().atNanos()) / NANOS_OF_MILLI);
             json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
             json.writeStringField("clock", BootClock.system().source().word());
             ShardJson.write(json, "shards", told.shards());

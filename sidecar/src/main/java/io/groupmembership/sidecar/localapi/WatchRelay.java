@@ -1,15 +1,14 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import java.util.Optional;
 import io.groupmembership.sidecar.cluster.ClusterJson;
-import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.MemberState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * An event stream to a watcher: a node's bytes as they arrive and, between its events, the agent's own events {@code
@@ -57,8 +56,8 @@ final class WatchRelay implements Closeable {
         try {
             while (!closed) {
                 long after = number;
-                for (AgentState.Change change :
-                        board.await(agent -> Optional.of(agent.changesAfter(after)).filter(all -> !all.isEmpty()))) {
+                for (AgentState.Change change : board.await(
+                        agent -> Optional.of(agent.changesAfter(after)).filter(all -> !all.isEmpty()))) {
                     number = change.number();
                     if (change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED) {
                         tell(change);

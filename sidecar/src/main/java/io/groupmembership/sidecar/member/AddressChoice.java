@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.sidecar.rules.Addresses;
 import java.io.IOException;
 import java.util.List;
 

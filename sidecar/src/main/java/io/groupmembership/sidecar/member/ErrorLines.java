@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.sidecar.cluster.HttpCall;
-import java.io.IOException;
 import io.groupmembership.sidecar.rules.Remarks;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 

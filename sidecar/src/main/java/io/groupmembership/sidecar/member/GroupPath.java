@@ -1,12 +1,9 @@
 package io.groupmembership.sidecar.member;
 
-import java.util.function.Function;
+import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.Leaving;
 import java.util.List;
-import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.protocol.api.CommandResult;
-import java.util.Optional;
-import java.util.UUID;
+import java.util.function.Function;
 
 /** The paths of a node's API for one member. Its names are valid, so they need no escaping. */
 public record GroupPath(String namespace, String group, String memberId) {
@@ -42,9 +39,11 @@ public record GroupPath(String namespace, String group, String memberId) {
         Function<String, NodeRequest> delete = target -> NodeRequest.write("DELETE", target, request.key(), null);
         return switch (request.kind()) {
             case WITHDRAW -> delete.apply(member + "?instance=" + request.self().instance());
-            case LEAVE -> delete.apply(membership(incarnation) + request.command()
-                    .map(result -> "&exitCode=" + result.exitCode() + "&ranMillis=" + result.ranMillis())
-                    .orElse(""));
+            case LEAVE ->
+                delete.apply(membership(incarnation)
+                        + request.command()
+                                .map(result -> "&exitCode=" + result.exitCode() + "&ranMillis=" + result.ranMillis())
+                                .orElse(""));
             case REVOKE -> delete.apply(member + "?revoke=" + incarnation);
             case REVOKE_RUNNING -> delete.apply(member + "?revoke=" + incarnation + "&running=true");
             case DRAIN -> new NodeRequest("POST", membership(incarnation), List.of(), "{\"drained\":true}");

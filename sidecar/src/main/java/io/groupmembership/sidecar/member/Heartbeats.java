@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import java.util.Optional;
+
 /** Answers the member's monitor, as the membership directs. */
 public interface Heartbeats {
     /**

@@ -1,29 +1,29 @@
 package io.groupmembership.sidecar.member;
 
-import java.io.ByteArrayInputStream;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.sidecar.cluster.ClusterJson;
-import java.time.Duration;
-import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.sidecar.cluster.HttpCall;
-import java.io.IOException;
 import io.groupmembership.protocol.JoinHeaders;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Joining;
-import io.groupmembership.protocol.Limits;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.cluster.NodeRequest;
-import org.jspecify.annotations.Nullable;
-import io.groupmembership.protocol.PodRun;
-import io.groupmembership.protocol.api.Problem;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
-import io.groupmembership.sidecar.rules.Addresses;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of {@link Joining}. */
 final class JoinCalls {

@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.member;
 
-import java.time.Duration;
-import io.groupmembership.sidecar.cluster.HttpCall;
-import java.io.IOException;
-import java.util.List;
-import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.cluster.NodeRequest;
-import java.util.Optional;
-import io.groupmembership.sidecar.rules.Repeated;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.Repeated;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+
 /** Sends the requests that the {@link Candidacy} calls for. */
 final class LeadCalls {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
@@ -29,7 +30,8 @@ final class LeadCalls {
     }
 
     void sendNext() throws InterruptedException {
-        Repeated.Request<Step> request = board.await(agent -> agent.life().lead().next());
+        Repeated.Request<Step> request =
+                board.await(agent -> agent.life().lead().next());
         Optional<String> failure = send(nodes.current(), path.membership(request.incarnation()), request.content());
         board.tell(agent -> agent.life().lead().answered(failure));
     }

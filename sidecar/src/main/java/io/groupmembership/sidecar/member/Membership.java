@@ -1,20 +1,20 @@
 package io.groupmembership.sidecar.member;
 
-import java.time.Duration;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.Following;
-import io.groupmembership.sidecar.cluster.GroupEventJson;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.sidecar.cluster.GroupEventJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
-import java.io.IOException;
-import io.groupmembership.sidecar.rules.Joining;
-import io.groupmembership.sidecar.rules.Life;
-import java.util.Map;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.Following;
+import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.Life;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import io.groupmembership.sidecar.rules.Addresses;
 
 /** Carries out the errands of the member's {@link Life}, one after the other. */
 public final class Membership implements Life.Links {
@@ -131,7 +131,9 @@ public final class Membership implements Life.Links {
     private boolean sayGoodbye(HttpCall call, Errand.SayGoodbye errand) {
         try {
             call.send(path.goodbye(errand.request()), GOODBYE_CONNECT_LIMIT, errand.limit());
-            String why = call.status() < 300 ? "" : call.node() + ": " + call.problem().detail();
+            String why = call.status() < 300
+                    ? ""
+                    : call.node() + ": " + call.problem().detail();
             return board.apply(_ -> errand.leaving().answered(call.status(), why));
         } catch (IOException e) {
             return board.apply(_ -> errand.leaving().answered(0, ErrorLines.describe(call, e)));

@@ -1,18 +1,20 @@
 package io.groupmembership.sidecar.member;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
+import io.groupmembership.sidecar.rules.OwnShards;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.HttpCall;
-import java.io.IOException;
-import java.util.List;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.sidecar.rules.Repeated;
 import io.groupmembership.sidecar.cluster.ShardJson;
+import io.groupmembership.sidecar.rules.Repeated;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Connects {@link OwnShards} to the nodes, once the application has asked for shards. One thread reads the member's
  * lists, and another sends its reports.
@@ -64,9 +66,11 @@ final class ShardCalls implements AutoCloseable {
         try (call) {
             call.send(NodeRequest.watch(path.shards(incarnation), null), CONNECT_LIMIT, HEAD_LIMIT);
             expect(call, 200);
-            call.readEvents(SILENCE_LIMIT, () -> {},
-                            (_, data) -> ShardJson.list(data),
-                            list -> board.apply(agent -> agent.shards().listed(incarnation, list)));
+            call.readEvents(
+                    SILENCE_LIMIT,
+                    () -> {},
+                    (_, data) -> ShardJson.list(data),
+                    list -> board.apply(agent -> agent.shards().listed(incarnation, list)));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(ErrorLines.describe(call, e));
@@ -82,7 +86,7 @@ final class ShardCalls implements AutoCloseable {
     }
 
     private void sendReport() throws InterruptedException {
-        Repeated.Request<Ownership.Report> report = board.await(agent -> {
+        Repeated.Request<OwnShards.Report> report = board.await(agent -> {
             HttpCall call = stream;
             if (call != null && hasMoved(call)) {
                 HttpCall.abort(call);
@@ -93,7 +97,7 @@ final class ShardCalls implements AutoCloseable {
         board.tell(agent -> agent.shards().reports().answered(failure));
     }
 
-    private Optional<String> send(Repeated.Request<Ownership.Report> report) {
+    private Optional<String> send(Repeated.Request<OwnShards.Report> report) {
         String body = ShardJson.report(report.content());
         HttpCall call = nodes.call(nodes.current());
         try (call) {

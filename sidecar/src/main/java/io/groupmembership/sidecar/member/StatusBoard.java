@@ -1,16 +1,16 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.function.Function;
-import io.groupmembership.protocol.clock.LeaseClock;
-import java.util.Optional;
 import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Settings;
-import java.util.concurrent.TimeUnit;
 import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.Settings;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The only way to the {@link AgentState}, and the owner of its lock. Each access first tells the state the time. The

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import java.time.Duration;
+
 /** A thread that repeats one step until it is closed. */
 public final class Worker implements AutoCloseable {
     private static final Duration END_LIMIT = Duration.ofMillis(500);

@@ -1,10 +1,10 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.sidecar.rules.GroupEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.sidecar.FakeNode;
+import io.groupmembership.sidecar.rules.GroupEvent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

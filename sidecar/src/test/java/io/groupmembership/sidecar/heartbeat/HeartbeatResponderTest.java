@@ -1,7 +1,5 @@
 package io.groupmembership.sidecar.heartbeat;
 
-import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.member.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +8,11 @@ import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
-import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.TestSettings;
+import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.rules.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -190,7 +189,7 @@ class HeartbeatResponderTest {
                 .filteredOn(line -> !line.contains("leading"))
                 .containsExactly(
                         "joining payments/a",
-"admitted payments/a incarnation 17 view 3 monitor node-1",
+                        "admitted payments/a incarnation 17 view 3 monitor node-1",
                         "member payments/a incarnation 17 view 3 monitor node-1",
                         "fenced payments/a incarnation 17",
                         "member payments/a incarnation 17 view 3 monitor node-1");

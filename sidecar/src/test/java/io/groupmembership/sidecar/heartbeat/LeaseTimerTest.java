@@ -1,13 +1,13 @@
 package io.groupmembership.sidecar.heartbeat;
 
-import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.member.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.TestSettings;
+import io.groupmembership.sidecar.member.Worker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

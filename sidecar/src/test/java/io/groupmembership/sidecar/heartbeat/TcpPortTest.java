@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.heartbeat;
 
-import io.groupmembership.sidecar.member.TestSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -14,9 +13,10 @@ import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
 import io.groupmembership.sidecar.localapi.ProbeApi;
-import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.TestSettings;
+import io.groupmembership.sidecar.rules.MemberState;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,7 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.member.TestSettings;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +13,7 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,9 +21,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +37,8 @@ class LeaseOfAnApplicationTest {
     /** Whether the agent's time is before the start of this process. */
     private volatile boolean isEarly;
 
-    private final StatusBoard board = new TestSettings().board(() -> isEarly ? 1 : BootClock.system().nanos());
+    private final StatusBoard board =
+            new TestSettings().board(() -> isEarly ? 1 : BootClock.system().nanos());
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private LocalApi api;
@@ -100,7 +100,8 @@ class LeaseOfAnApplicationTest {
         assertThat(lease.isValid()).isFalse();
 
         StatusBoardAccess.member(board, 18, 5, "a");
-        StatusBoardAccess.confirmed(board, 18, board.now().atNanos() + Duration.ofMinutes(1).toNanos(), DatagramPath.UDP);
+        StatusBoardAccess.confirmed(
+                board, 18, board.now().atNanos() + Duration.ofMinutes(1).toNanos(), DatagramPath.UDP);
 
         await().until(lease::isValid);
         assertThat(lease.incarnation()).contains(18L);

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.member.TestSettings;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +10,7 @@ import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.TestSettings;
 import io.groupmembership.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.sidecar.member.TestSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,32 +1,35 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import java.util.ArrayList;
+import io.groupmembership.protocol.api.ShardFailure;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.protocol.api.CommandResult;
-import io.groupmembership.sidecar.rules.Commands;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import java.time.Duration;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Commands;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.ExitCode;
-import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.sidecar.rules.Leaving;
-import java.util.List;
-import io.groupmembership.sidecar.ManualClock;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.OptionalInt;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.groupmembership.sidecar.rules.PerShard;
 import io.groupmembership.sidecar.rules.Run;
-import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.Signal;
-import org.junit.jupiter.api.Test;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.groupmembership.sidecar.rules.WhileLeader;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** The exit codes and signals of each way to run a command, without processes or threads. */
 class CommandsTest {
     private static final Duration LEASE = Duration.ofSeconds(12);
@@ -38,6 +41,7 @@ class CommandsTest {
     private final List<Started> runs = new ArrayList<>();
     private final List<Leaving.Request> goodbyes = new ArrayList<>();
     private StatusBoard board = settings.board(clock);
+    private long position = 1;
     private OptionalInt exitCode = OptionalInt.empty();
 
     /** What a launcher was told. */
@@ -89,7 +93,8 @@ class CommandsTest {
     private void start(String mode) {
         settings.hasCommand = !mode.equals("none");
         if (mode.equals("leader") || mode.equals("job")) {
-            settings.whileLeader = Optional.of(new WhileLeader.Options(STOP_TIME, false, mode.equals("job"), Duration.ZERO));
+            settings.whileLeader =
+                    Optional.of(new WhileLeader.Options(STOP_TIME, false, mode.equals("job"), Duration.ZERO));
         }
         settings.perShard = Optional.of(STOP_TIME).filter(_ -> mode.equals("shards"));
         board = settings.board(clock, said::add, said::add);
@@ -105,8 +110,8 @@ class CommandsTest {
     }
 
     private void list(long position, Grant... kept) {
-        boolean _ = board.apply(
-                agent -> agent.shards().listed(17, new ShardList(position, 4, PerShard.MAX_SHARDS, List.of(kept), List.of())));
+        boolean _ = board.apply(agent ->
+                agent.shards().listed(17, new ShardList(position, 4, PerShard.MAX_SHARDS, List.of(kept), List.of())));
         settle();
     }
 
@@ -229,7 +234,9 @@ class CommandsTest {
         board.tell(agent -> {
             Optional<Commands.Order> first = agent.commands().next();
             boolean _ = agent.shards().listed(17, new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of()));
-            ((Commands.Order.Start) first.or(agent.commands()::next).orElseThrow()).run().notStarted(Optional.of("no such file"));
+            ((Commands.Order.Start) first.or(agent.commands()::next).orElseThrow())
+                    .run()
+                    .notStarted(Optional.of("no such file"));
         });
         settle();
 
@@ -278,9 +285,65 @@ class CommandsTest {
         pass(Duration.ofSeconds(3));
 
         assertThat(exitCode).hasValue(ExitCode.REFUSED);
-        assertThat(goodbyes).extracting(Leaving.Request::kind).doesNotContain(Leaving.Kind.LEAVE).isNotEmpty();
+        assertThat(goodbyes)
+                .extracting(Leaving.Request::kind)
+                .doesNotContain(Leaving.Kind.LEAVE)
+                .isNotEmpty();
         assertThat(said).anyMatch(line -> line.contains("the command's launcher does not answer"));
         assertThat(said).noneMatch(line -> line.startsWith("stopped"));
+    }
+
+    private Optional<List<ShardFailure>> reported(@Nullable List<ShardFailure> known, Grant... kept) {
+        ShardList list = new ShardList(++position, 4, PerShard.MAX_SHARDS, List.of(kept), List.of(), known);
+        board.tell(agent -> agent.shards().listed(17, list));
+        confirm();
+        return board.apply(agent -> {
+            var report = agent.shards().reports().next();
+            report.ifPresent(_ -> agent.shards().reports().answered(Optional.empty()));
+            return report.flatMap(one -> one.content().failures());
+        });
+    }
+
+    private void failThrice() {
+        for (int seconds : List.of(1, 2, 4)) {
+            runs.getLast().ends(5);
+            confirm();
+            pass(Duration.ofSeconds(seconds));
+        }
+    }
+
+    @Test
+    void aShardIsFailingFromItsThirdEarlyEndUntilARunHasLasted() {
+        running("shards");
+        Grant grant = new Grant(0, 40);
+        List<ShardFailure> failing = List.of(new ShardFailure(0, 5, false));
+        failThrice();
+
+        assertThat(reported(null, grant)).as("to nodes that can't store it").isEmpty();
+        assertThat(reported(List.of(), grant)).contains(failing);
+        for (int i = 0; i < 5; i++) {
+            pass(Duration.ofSeconds(5));
+            assertThat(reported(failing, grant)).isEmpty();
+        }
+        pass(Duration.ofSeconds(5));
+        assertThat(reported(failing, grant)).contains(List.of());
+    }
+
+    @Test
+    void aShardThatHasMovedIsAvoidedForLongerEachTime() {
+        settings.movesFailing = true;
+        running("shards");
+        List<ShardFailure> avoided = List.of(new ShardFailure(0, 5, true));
+        for (int minutes : List.of(1, 2, 4)) {
+            failThrice();
+            assertThat(reported(avoided)).isEmpty();
+            runs.getLast().ends(143);
+            clock.advance(Duration.ofMinutes(minutes).minusSeconds(1));
+            assertThat(reported(avoided)).isEmpty();
+            clock.advance(Duration.ofSeconds(1));
+            assertThat(reported(avoided)).contains(List.of());
+            assertThat(reported(List.of(), new Grant(0, 40 + minutes))).isEmpty();
+        }
     }
 
     @Test
@@ -297,6 +360,7 @@ class CommandsTest {
         }
 
         assertThat(runs.getLast().order.variables())
-                .isEqualTo(Map.of("GM_SHARD", "0", "GM_SHARD_COUNT", "4", "GM_FENCING_TOKEN", "40", "GM_INCARNATION", "17"));
+                .isEqualTo(Map.of(
+                        "GM_SHARD", "0", "GM_SHARD_COUNT", "4", "GM_FENCING_TOKEN", "40", "GM_INCARNATION", "17"));
     }
 }

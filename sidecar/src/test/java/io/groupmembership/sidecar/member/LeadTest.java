@@ -1,13 +1,5 @@
 package io.groupmembership.sidecar.member;
 
-import org.junit.jupiter.api.TestInfo;
-import io.groupmembership.sidecar.rules.Commands;
-import io.groupmembership.sidecar.rules.Errand;
-import java.util.concurrent.FutureTask;
-import io.groupmembership.sidecar.rules.Run;
-import io.groupmembership.sidecar.rules.Readers;
-import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,13 +7,18 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.heartbeat.RequestProof;
-import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.rules.Commands;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.Self;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,13 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** What an agent that leads with token 17 asks of a scripted node. */
 @Tag("slow")

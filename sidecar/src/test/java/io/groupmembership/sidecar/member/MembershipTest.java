@@ -1,23 +1,21 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.Addresses;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.ExitCode;
-import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
-import io.groupmembership.protocol.lease.Candidacy.Role;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -307,7 +305,8 @@ class MembershipTest {
         await().until(() -> keyIds.equals(List.of(1, 2)));
 
         assertThat(toldTo(later).incarnation()).isZero();
-        assertThat(board.now().instance().toString()).isNotEqualTo(instanceOf(node.seen("POST").getFirst()));
+        assertThat(board.now().instance().toString())
+                .isNotEqualTo(instanceOf(node.seen("POST").getFirst()));
     }
 
     @Test
@@ -578,9 +577,7 @@ class MembershipTest {
         node.event("view", 4, FakeNode.change(4, "b", "a", 17, "replaced"));
 
         assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
-        assertThat(ending().message())
-                                .contains("payments/a incarnation 17")
-                                .contains("another instance");
+        assertThat(ending().message()).contains("payments/a incarnation 17").contains("another instance");
         assertThat(lines()).endsWith("removed payments/a incarnation 17 view 4 reason replaced");
         assertThat(node.seen("POST")).hasSize(1);
         assertThat(node.seen("DELETE")).isEmpty();

@@ -1,24 +1,26 @@
 package io.groupmembership.sidecar.member;
 
-import java.util.WeakHashMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.protocol.lease.Candidacy;
-import java.util.Collections;
-import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Following;
 import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.sidecar.rules.Self;
+import java.util.Collections;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.protocol.lease.Promises;
-import io.groupmembership.sidecar.rules.Self;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
 /** Plays the nodes for a board that has no membership thread. */
 public final class StatusBoardAccess {
     public static final Addresses ADDRESSES = new Addresses("10.0.0.1:7000", "udp", "10.0.0.1:7118", false);
@@ -40,7 +42,8 @@ public final class StatusBoardAccess {
 
     /** Whether the member has asked to join again. The join is accepted. */
     public static boolean repeatsJoin(StatusBoard board) {
-        return board.apply(agent -> acceptsJoin(board, agent, agent.now().incarnation(), agent.now().view()));
+        return board.apply(agent ->
+                acceptsJoin(board, agent, agent.now().incarnation(), agent.now().view()));
     }
 
     private static boolean acceptsJoin(StatusBoard board, AgentState agent, long incarnation, long view) {
@@ -54,7 +57,9 @@ public final class StatusBoardAccess {
                 new JoinResponse.Lease(5_000, 3),
                 new JoinResponse.Heartbeat("tcp", null, null));
         boolean joined = false;
-        for (var errand = agent.life().next(); errand.isPresent(); errand = agent.life().next()) {
+        for (var errand = agent.life().next();
+                errand.isPresent();
+                errand = agent.life().next()) {
             switch (errand.get()) {
                 case Errand.AskApplication _ -> agent.life().applicationAsked(Optional.empty());
                 case Errand.ChooseAddress choose -> choose.joining().chose(ADDRESSES);
@@ -107,7 +112,8 @@ public final class StatusBoardAccess {
 
     /** What a reader is told. */
     public static Self toldTo(StatusBoard board, OptionalLong startedNanos) {
-        return board.apply(agent -> agent.readers().open(Promises.UNNAMED, startedNanos).answer())
+        return board.apply(agent ->
+                        agent.readers().open(Promises.UNNAMED, startedNanos).answer())
                 .orElseThrow()
                 .self();
     }

@@ -1,24 +1,21 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.sidecar.rules.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Self;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** The lease ends one second after it was confirmed. */
@@ -207,8 +204,7 @@ class StatusBoardTest {
 
     @Test
     void withoutLeasesMembershipBeginsWithTheJoin() {
-        StatusBoard without =
-                TestSettings.withoutLease().board(clock);
+        StatusBoard without = TestSettings.withoutLease().board(clock);
         StatusBoardAccess.admit(without, 17, 3);
         assertThat(without.now().state()).isEqualTo(MemberState.MEMBER);
         assertThat(without.now().leaseRemainingMillis()).isNull();

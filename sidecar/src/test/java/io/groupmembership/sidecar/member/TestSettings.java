@@ -1,18 +1,19 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.AgentParts;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.clock.LeaseClock;
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.sidecar.rules.OnFence;
-import java.util.Optional;
-import java.util.Random;
 import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
 /** Of the member payments/a. A test may change them at any time. */
 public final class TestSettings implements Settings {
     public volatile HeartbeatMode heartbeat = HeartbeatMode.UDP;
@@ -20,6 +21,7 @@ public final class TestSettings implements Settings {
     public volatile int nodeCount = 1;
     public volatile boolean waitsWhenReplaced;
     public volatile boolean hasCommand;
+    public volatile boolean movesFailing;
     public volatile OnFence onFence = OnFence.NOTIFY;
     public volatile Optional<WhileLeader.Options> whileLeader = Optional.empty();
     public volatile Optional<Duration> perShard = Optional.empty();
@@ -41,7 +43,8 @@ public final class TestSettings implements Settings {
     }
 
     public StatusBoard board(LeaseClock clock, Consumer<String> lines, Consumer<String> errors) {
-        return new StatusBoard(this, new AgentParts(Machine.UNKNOWN, new Random(3)), lines, new ErrorLines(errors), clock);
+        return new StatusBoard(
+                this, new AgentParts(Machine.UNKNOWN, new Random(3)), lines, new ErrorLines(errors), clock);
     }
 
     @Override
@@ -102,6 +105,11 @@ public final class TestSettings implements Settings {
     @Override
     public Optional<Duration> perShard() {
         return perShard;
+    }
+
+    @Override
+    public boolean movesFailing() {
+        return movesFailing;
     }
 
     @Override

@@ -7,9 +7,17 @@ import org.jspecify.annotations.Nullable;
  * What an agent tells the nodes about its member's shards.
  *
  * @param capacity how many shards the member takes at most
+ * @param failures all of the member's; null to leave them as they are
  */
 public record ShardReport(
-        @Nullable Integer capacity, @Nullable List<@Nullable Released> released) {
+        @Nullable Integer capacity, @Nullable List<@Nullable Released> released, @Nullable List<@Nullable Failed> failures) {
+    public ShardReport(@Nullable Integer capacity, @Nullable List<@Nullable Released> released) {
+        this(capacity, released, null);
+    }
+
+    /** A {@link ShardFailure} that has not been validated. */
+    public record Failed(@Nullable Integer shard, @Nullable Integer exitCode, @Nullable Boolean avoided) {}
+
     /** A shard on which the application no longer works. */
     public record Released(
             @Nullable Integer shard, @Nullable Long token) {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param takers how many members can get shards
  * @param least the fewest shards that a taker has
  * @param most the most shards that a taker has
- * @param problem why shards have no owner, or don't move; null if all is well
+ * @param problem why shards have no owner, don't move, or fail; null if all is well
  * @param owners in join order, including takers without a shard; null if they were not requested
  */
 public record ShardTable(
@@ -30,14 +30,23 @@ public record ShardTable(
         @Nullable ShardProblem problem,
         @Nullable List<ShardOwner> owners) {
     /**
-     * Why shards have no owner, or don't move.
+     * Why shards have no owner, don't move, or fail.
      *
-     * @param reason NoTakers, AtCapacity, Stuck, Resizing or Assigning
+     * @param reason NoTakers, AtCapacity, Stuck, Resizing, Failing or Assigning
      */
     public record ShardProblem(String reason, String detail) {}
 
-    /** A member and its shards, in ascending order. */
-    public record ShardOwner(String memberId, long incarnation, String address, List<Integer> shards) {}
+    /**
+     * A member and its shards, in ascending order.
+     *
+     * @param failures null if there are none
+     */
+    public record ShardOwner(
+            String memberId, long incarnation, String address, List<Integer> shards, @Nullable List<ShardFailure> failures) {
+        public ShardOwner(String memberId, long incarnation, String address, List<Integer> shards) {
+            this(memberId, incarnation, address, shards, null);
+        }
+    }
 
     /** Empty if the key's shard has no owner, or the group has no shards. */
     public Optional<ShardOwner> ownerOf(String key) {

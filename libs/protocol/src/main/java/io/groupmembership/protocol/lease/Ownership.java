@@ -78,6 +78,11 @@ public class Ownership {
         }
     }
 
+    /** The newest one. */
+    public ShardList list() {
+        return list;
+    }
+
     protected boolean isNewer(ShardList other) {
         return other.position() > list.position();
     }

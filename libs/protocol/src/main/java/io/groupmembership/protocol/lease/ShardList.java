@@ -1,5 +1,7 @@
 package io.groupmembership.protocol.lease;
 
+import org.jspecify.annotations.Nullable;
+import io.groupmembership.protocol.api.ShardFailure;
 import java.util.List;
 
 /**
@@ -9,7 +11,13 @@ import java.util.List;
  * @param count how many shards the group has
  * @param capacity how many shards the member takes at most
  * @param recalled the shards that it still owns, but should release
+ * @param failures as the member has reported them; null if the cluster's format level is too low for that
  */
-public record ShardList(long position, int count, int capacity, List<Grant> kept, List<Grant> recalled) {
+public record ShardList(
+        long position, int count, int capacity, List<Grant> kept, List<Grant> recalled, @Nullable List<ShardFailure> failures) {
     public static final ShardList NONE = new ShardList(-1, 0, 0, List.of(), List.of());
+
+    public ShardList(long position, int count, int capacity, List<Grant> kept, List<Grant> recalled) {
+        this(position, count, capacity, kept, recalled, null);
+    }
 }

@@ -175,11 +175,12 @@ public final class EntryCodec {
                 ShardCodec.writeMoves(out, moves);
             }
             case Command.ReportShards report -> {
-                write(out.putByte(24), report.group());
+                write(out.putByte(report.failures().isPresent() ? 30 : 24), report.group());
                 out.putString(report.memberId(), TEXT_BYTES)
                         .putLong(report.incarnation())
                         .putSize(report.capacity(), Limits.SHARDS);
                 ShardCodec.writeGrants(out, report.released());
+                report.failures().ifPresent(failures -> ShardCodec.writeFailures(out, failures));
             }
             case Command.IfOwner(GroupKey group, Grant grant, Command.KvWrite write) -> {
                 write(out.putByte(25), group);
@@ -368,19 +369,24 @@ public final class EntryCodec {
             }
             case 22 -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
             case 23 -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
-            case 24 ->
-                new Command.ReportShards(
-                        readGroup(in),
-                        in.getString(TEXT_BYTES),
-                        in.getLong(),
-                        in.getSize(Limits.SHARDS),
-                        ShardCodec.readGrants(in));
+            case 24 -> readReport(in, false);
+            case 30 -> readReport(in, true);
             case 25 -> new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
             case 26 -> readSeatMoves(in);
             case 27 -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
             case 28 -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
+    }
+
+    private static Command readReport(WireReader in, boolean withFailures) {
+        return new Command.ReportShards(
+                readGroup(in),
+                in.getString(TEXT_BYTES),
+                in.getLong(),
+                in.getSize(Limits.SHARDS),
+                ShardCodec.readGrants(in),
+                withFailures ? Optional.of(ShardCodec.readFailures(in)) : Optional.empty());
     }
 
     private static Command readSeatMoves(WireReader in) {

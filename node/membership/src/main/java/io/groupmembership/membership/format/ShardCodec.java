@@ -1,5 +1,6 @@
 package io.groupmembership.membership.format;
 
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
@@ -9,9 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The encoding of moves and grants in log entries. */
-final class ShardCodec {
+/** The encoding of moves, grants and failures. */
+public final class ShardCodec {
     private static final int LAST_SHARD = Limits.SHARDS - 1;
+    private static final int LAST_EXIT_CODE = 255;
 
     private ShardCodec() {}
 
@@ -44,9 +46,22 @@ final class ShardCodec {
         return new Grant(in.getSize(LAST_SHARD), in.getLong());
     }
 
+    public static void writeFailures(WireWriter out, List<ShardFailure> failures) {
+        out.putSize(failures.size(), ShardFailure.MAX);
+        failures.forEach(one -> out.putSize(one.shard(), LAST_SHARD).putSize(one.exitCode(), LAST_EXIT_CODE).putBoolean(one.avoided()));
+    }
+
+    public static List<ShardFailure> readFailures(WireReader in) {
+        return readList(in, ShardFailure.MAX, () -> new ShardFailure(in.getSize(LAST_SHARD), in.getSize(LAST_EXIT_CODE), in.getBoolean()));
+    }
+
     private static <T> List<T> readList(WireReader in, Supplier<T> item) {
+        return readList(in, Limits.SHARDS, item);
+    }
+
+    private static <T> List<T> readList(WireReader in, int most, Supplier<T> item) {
         List<T> items = new ArrayList<>();
-        for (int left = in.getSize(Limits.SHARDS); left > 0; left--) {
+        for (int left = in.getSize(most); left > 0; left--) {
             items.add(item.get());
         }
         return items;

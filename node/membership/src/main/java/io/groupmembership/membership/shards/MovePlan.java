@@ -1,5 +1,10 @@
 package io.groupmembership.membership.shards;
 
+import java.util.HashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.groupmembership.protocol.api.ShardFailure;
+import java.util.TreeMap;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
@@ -19,6 +24,9 @@ import java.util.function.Predicate;
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
  *
  * <ol>
+ *   <li>A shard that its taker avoids goes to the taker with the fewest that does not avoid it, if there is one. It still
+ *       counts for those that avoid it, so a broken member does not get one shard after the other. The next rules leave
+ *       such shards alone.
  *   <li>Shards that count for no taker go to the takers with the fewest, the newest first. If no taker has room, they
  *       stay as they are. A free shard needs room now, so recalled shards that the taker still holds count too.
  *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth of the shards are
@@ -77,17 +85,28 @@ final class MovePlan {
 
     private final ShardMap map;
     private final Map<Long, Load> loads = new LinkedHashMap<>();
+    private final Map<Integer, Set<Load>> avoiders = new TreeMap<>();
 
     /** @param takers those that can get shards */
     MovePlan(ShardMap map, List<ShardSummary.Taker> takers) {
         this.map = map;
-        takers.stream().map(Load::new).forEach(load -> loads.put(load.incarnation, load));
+        for (ShardSummary.Taker taker : takers) {
+            Load load = new Load(taker);
+            loads.put(load.incarnation, load);
+            for (ShardFailure failure : taker.failures()) {
+                if (failure.avoided() && failure.shard() < map.summary().count()) {
+                    avoiders.computeIfAbsent(failure.shard(), _ -> new HashSet<>()).add(load);
+                    load.shards++;
+                }
+            }
+        }
     }
 
     List<Command.Move> moves(Set<Long> spares) {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
         count(free, misplaced);
+        placeAvoided();
         if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) == 0) {
             balance(spares);
             handOut(given());
@@ -102,14 +121,44 @@ final class MovePlan {
     private void count(List<Integer> free, List<Integer> misplaced) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
             boolean isRecalled = map.heir(shard) != 0;
-            Load load = loads.get(isRecalled ? map.heir(shard) : map.owner(shard));
-            if (load != null && load.hasRoom()) {
+            Load load = takerOf(shard);
+            if (avoiders.containsKey(shard)) {
+                if (load != null && !avoiders.get(shard).contains(load)) {
+                    load.shards++;
+                }
+            } else if (load != null && load.hasRoom()) {
                 load.shards++;
                 load.movable += isRecalled ? 0 : 1;
             } else {
                 (map.owner(shard) == 0 ? free : misplaced).add(shard);
             }
         }
+    }
+
+    private @Nullable Load takerOf(int shard) {
+        return loads.get(map.heir(shard) != 0 ? map.heir(shard) : map.owner(shard));
+    }
+
+    private void placeAvoided() {
+        NavigableSet<Load> open = new TreeSet<>(EMPTIEST);
+        loads.values().stream().filter(load -> !avoiders.isEmpty() && load.hasRoomNow()).forEach(open::add);
+        avoiders.forEach((shard, unwilling) -> {
+            Load taker = takerOf(shard);
+            if (taker != null && !unwilling.contains(taker)) {
+                return;
+            }
+            Optional<Load> heir = open.stream().filter(load -> !unwilling.contains(load)).findFirst();
+            heir.ifPresent(load -> {
+                open.remove(load);
+                load.shards++;
+                if (load.hasRoom()) {
+                    open.add(load);
+                }
+            });
+            // an owner on which it may fail is better than none
+            heir.or(() -> unwilling.stream().filter(load -> taker == null && load.held < load.capacity).min(EMPTIEST))
+                    .ifPresent(load -> load.gotten.add(shard));
+        });
     }
 
     /** Returns for how many of these shards there is room. */
@@ -173,7 +222,7 @@ final class MovePlan {
         List<Integer> shards = new ArrayList<>();
         for (int shard = map.summary().count() - 1; shard >= 0; shard--) {
             Load owner = loads.get(map.owner(shard));
-            if (owner != null && owner.gives > 0 && map.heir(shard) == 0) {
+            if (owner != null && owner.gives > 0 && map.heir(shard) == 0 && !avoiders.containsKey(shard)) {
                 owner.gives--;
                 shards.add(shard);
             }

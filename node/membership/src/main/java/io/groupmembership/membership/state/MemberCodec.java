@@ -71,7 +71,7 @@ public final class MemberCodec {
             });
             if (state.level().includes(FormatLevel.SHARDS)) {
                 out.putBoolean(group.shards() != null);
-                Optional.ofNullable(group.shards()).ifPresent(shards -> shards.write(out));
+                Optional.ofNullable(group.shards()).ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.SEAT_MOVES)));
             }
         }
     }
@@ -88,7 +88,7 @@ public final class MemberCodec {
             group.members().add(withSeats && in.getBoolean() ? member.seated(readSeats(in, slots)) : member);
         }
         if (version >= Snapshot.WITH_SHARDS && in.getBoolean()) {
-            group.setShards(ShardState.read(in));
+            group.setShards(ShardState.read(in, version >= Snapshot.WITH_LIMITS));
         }
         return group;
     }

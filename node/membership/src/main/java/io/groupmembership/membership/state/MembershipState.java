@@ -318,7 +318,7 @@ public final class MembershipState {
                 .filter(member -> member.incarnation() == incarnation)
                 .flatMap(_ -> tables.groups().find(key))
                 .map(group -> Objects.requireNonNullElseGet(group.shards(), ShardState::new)
-                        .listOf(incarnation, position()));
+                        .listOf(incarnation, position(), level().includes(FormatLevel.SEAT_MOVES)));
     }
 
     /** The longest lease that any group grants its members now. */

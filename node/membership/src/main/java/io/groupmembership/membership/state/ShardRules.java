@@ -122,6 +122,7 @@ class ShardRules {
             GroupState group = tables.groups().find(report.group()).orElseThrow();
             ShardState shards = group.shardsOrNew();
             shards.setCapacity(report.incarnation(), report.capacity());
+            report.failures().ifPresent(failures -> shards.setFailures(report.incarnation(), failures));
             long token = report.released().isEmpty() ? 0 : nextToken();
             for (Grant grant : report.released()) {
                 if (isPresent(shards, grant) && shards.owner(grant.shard()) == report.incarnation()) {

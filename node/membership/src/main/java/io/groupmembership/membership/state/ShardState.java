@@ -1,5 +1,7 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.format.ShardCodec;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
@@ -28,6 +30,7 @@ final class ShardState {
         private int capacity;
         private int held;
         private int first = END;
+        private List<ShardFailure> failures = List.of();
     }
 
     private final TreeMap<Long, Taker> takers = new TreeMap<>();
@@ -39,6 +42,7 @@ final class ShardState {
     private int nextCount;
     private int owned;
     private int withHeir;
+    private long failures;
     private long movedAtMillis;
 
     /** The members whose lists the present command has changed. */
@@ -83,6 +87,10 @@ final class ShardState {
         return taker == null ? 0 : taker.capacity;
     }
 
+    long failures() {
+        return failures;
+    }
+
     // ---- changes
 
     void setNextCount(int count) {
@@ -93,6 +101,15 @@ final class ShardState {
     void setCapacity(long incarnation, int capacity) {
         takers.computeIfAbsent(incarnation, _ -> new Taker()).capacity = capacity;
         touch(incarnation);
+    }
+
+    /** Call this after {@link #setCapacity}. Those of a member that is no taker are dropped. */
+    void setFailures(long incarnation, List<ShardFailure> latest) {
+        Taker taker = takers.get(incarnation);
+        if (taker != null) {
+            failures += latest.size() - taker.failures.size();
+            taker.failures = latest;
+        }
     }
 
     /** The shard must be free, and the member a taker. */
@@ -148,7 +165,11 @@ final class ShardState {
     }
 
     private void touch(long incarnation) {
-        takers.computeIfPresent(incarnation, (_, taker) -> taker.capacity == 0 && taker.held == 0 ? null : taker);
+        Taker taker = takers.get(incarnation);
+        if (taker != null && taker.capacity == 0 && taker.held == 0) {
+            failures -= taker.failures.size();
+            takers.remove(incarnation);
+        }
         changed.add(incarnation);
     }
 
@@ -174,7 +195,7 @@ final class ShardState {
 
     // ---- reading
 
-    ShardList listOf(long incarnation, long position) {
+    ShardList listOf(long incarnation, long position, boolean withFailures) {
         Taker taker = takers.getOrDefault(incarnation, new Taker());
         List<Grant> kept = new ArrayList<>();
         List<Grant> recalled = new ArrayList<>();
@@ -183,14 +204,15 @@ final class ShardState {
         }
         kept.sort(Comparator.comparingInt(Grant::shard));
         recalled.sort(Comparator.comparingInt(Grant::shard));
-        return new ShardList(position, count(), taker.capacity, kept, recalled);
+        return new ShardList(position, count(), taker.capacity, kept, recalled, withFailures ? taker.failures : null);
     }
 
     ShardSummary summary(GroupState group) {
         List<ShardSummary.Taker> all = new ArrayList<>(takers.size());
         takers.forEach((incarnation, taker) -> {
             Member member = group.members().byIncarnation(incarnation).orElseThrow();
-            all.add(new ShardSummary.Taker(member, member.mayGetShards() ? taker.capacity : 0, taker.held));
+            all.add(new ShardSummary.Taker(member, member.mayGetShards() ? taker.capacity : 0, taker.held, taker.failures,
+                    taker.failures.stream().filter(one -> one.shard() < count() && owners[one.shard()] == incarnation).toList()));
         });
         return new ShardSummary(
                 count(),
@@ -208,9 +230,14 @@ final class ShardState {
 
     // ---- for the snapshot
 
-    void write(WireWriter out) {
+    void write(WireWriter out, boolean withFailures) {
         out.putSize(count()).putSize(nextCount).putLong(movedAtMillis).putSize(takers.size());
-        takers.forEach((incarnation, taker) -> out.putLong(incarnation).putSize(taker.capacity));
+        takers.forEach((incarnation, taker) -> {
+            out.putLong(incarnation).putSize(taker.capacity);
+            if (withFailures) {
+                ShardCodec.writeFailures(out, taker.failures);
+            }
+        });
         for (int shard = 0; shard < count(); shard++) {
             out.putBoolean(owners[shard] != 0);
             if (owners[shard] != 0) {
@@ -219,7 +246,7 @@ final class ShardState {
         }
     }
 
-    static ShardState read(WireReader in) {
+    static ShardState read(WireReader in, boolean withFailures) {
         ShardState state = new ShardState();
         state.allocate(in.getSize(Limits.SHARDS));
         state.nextCount = in.getSize(Limits.SHARDS);
@@ -228,6 +255,8 @@ final class ShardState {
             Taker taker = new Taker();
             state.takers.put(in.getLong(), taker);
             taker.capacity = in.getSize(Limits.SHARDS);
+            taker.failures = withFailures ? ShardCodec.readFailures(in) : List.of();
+            state.failures += taker.failures.size();
         }
         for (int shard = 0; shard < state.count(); shard++) {
             if (in.getBoolean()) {

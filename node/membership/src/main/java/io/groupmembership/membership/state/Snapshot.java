@@ -55,7 +55,7 @@ public final class Snapshot {
     static final int WITH_AMENDMENTS = 3;
     static final int WITH_SEATS = 7;
     static final int WITH_SHARDS = 8;
-    private static final int WITH_LIMITS = 9;
+    static final int WITH_LIMITS = 9;
 
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;

@@ -52,7 +52,7 @@ public record StateMeter(MembershipState state, int nodes) {
         }
         return times(GROUP, state.groupCount())
                 .plus(times(NAMESPACE, state.tables().namespaces().size()))
-                .plus(times(SHARD, shards()))
+                .plus(times(SHARD, shards() + shardFailures()))
                 .plus(members(state.memberCount(), described))
                 .plus(keys(state.store().size(), storeBytes()));
     }
@@ -67,6 +67,15 @@ public record StateMeter(MembershipState state, int nodes) {
         return state.tables().groups().all().stream()
                 .filter(group -> !group.isBlank())
                 .count();
+    }
+
+    private long shardFailures() {
+        long failures = 0;
+        for (GroupState group : state.groupStates()) {
+            ShardState shards = group.shards();
+            failures += shards == null ? 0 : shards.failures();
+        }
+        return failures;
     }
 
     /** The shards that count against the cluster's limit. */

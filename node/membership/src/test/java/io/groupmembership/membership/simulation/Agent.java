@@ -1,41 +1,41 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.SeatHeartbeats;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.membership.Command;
-import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.sidecar.rules.Commands;
-import java.util.function.Consumer;
-import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.sidecar.rules.Joining;
-import io.groupmembership.protocol.lease.Lending;
 import io.groupmembership.sidecar.rules.Life;
-import io.groupmembership.protocol.Limits;
-import java.util.List;
-import io.groupmembership.protocol.Machine;
-import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.PerShard;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.Signal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.sidecar.rules.PerShard;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.membership.Result;
-import io.groupmembership.protocol.lease.SeatHeartbeats;
-import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.sidecar.rules.Signal;
 import java.util.SplittableRandom;
-import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.protocol.lease.StreamLag;
 import java.util.UUID;
-import io.groupmembership.membership.Command.Amendment;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The shipped agent. Its {@link AgentState} decides everything; this class stands for its threads, its local API and its
@@ -59,6 +59,9 @@ class Agent extends Client implements Life.Links, Remarks {
 
     /** The open requests of the local API. Each answers if it can, and returns whether it is over. */
     private final List<BooleanSupplier> requests = new ArrayList<>();
+
+    /** Whether the commands of its shards exit at once, for good. */
+    boolean isBroken;
 
     private long dueNanos = Long.MAX_VALUE;
     private boolean healthy = true;
@@ -194,7 +197,9 @@ class Agent extends Client implements Life.Links, Remarks {
             calls.sendWhatIsDue();
             requests.removeIf(BooleanSupplier::getAsBoolean);
             if (state.check().isDue()) {
-                tellIn(world.between(World.MILLI, 50 * World.MILLI), agent -> agent.check().checked(failure()));
+                tellIn(
+                        world.between(World.MILLI, 50 * World.MILLI),
+                        agent -> agent.check().checked(failure()));
             }
             while (alive && state.commands().next().map(this::carryOut).isPresent()) {
                 state.at(clockNow());
@@ -289,8 +294,17 @@ class Agent extends Client implements Life.Links, Remarks {
         return super.believes() || hasValidLease();
     }
 
+    @Override
+    boolean isStayingOut() {
+        return state.now().leaseEndsNanos() == null;
+    }
+
     final boolean hasValidLease() {
-        return alive && hasLease() && state.leaseEnd().filter(endNanos -> endNanos - clockNow() > 0).isPresent();
+        return alive
+                && hasLease()
+                && state.leaseEnd()
+                        .filter(endNanos -> endNanos - clockNow() > 0)
+                        .isPresent();
     }
 
     boolean knowsThatItLeads() {
@@ -385,10 +399,15 @@ class Agent extends Client implements Life.Links, Remarks {
         if (options.whileLeader().isPresent()) {
             simulation.leadChecks.told(launcher);
         } else if (options.perShard().isPresent()) {
-            Grant grant = new Grant(Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD"))), token);
-            int count = Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD_COUNT")));
+            Grant grant = new Grant(
+                    Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD"))), token);
+            int count =
+                    Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD_COUNT")));
             workers.getFirst().begin(grant, count, Long.MAX_VALUE);
             launcher.whenEnded(() -> workers.getFirst().work.remove(grant));
+            if (isBroken) {
+                world.after(world.delay(), launcher::crash);
+            }
         } else {
             startApplication();
             launcher.whenEnded(this::endApplication);
@@ -398,6 +417,11 @@ class Agent extends Client implements Life.Links, Remarks {
     /** The first process of one of its commands exits. */
     void crashCommand() {
         launchers.stream().findFirst().ifPresent(Launcher::exit);
+    }
+
+    void breakShards() {
+        isBroken = options.perShard().isPresent();
+        launchers.stream().filter(_ -> isBroken).toList().forEach(Launcher::crash);
     }
 
     // ---- the end

@@ -1,30 +1,30 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.sidecar.rules.AgentState;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.groupmembership.membership.Command;
-import java.util.function.Consumer;
-import java.time.Duration;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.Repeated;
+import io.groupmembership.sidecar.rules.Self;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.protocol.PodRun;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.sidecar.rules.Repeated;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Result;
-import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.protocol.lease.Candidacy.Step;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of an {@link Agent} to the nodes, with their time limits. */
 final class AgentCalls {
@@ -87,7 +87,8 @@ final class AgentCalls {
                             agent.memberId,
                             report.incarnation(),
                             report.content().capacity(),
-                            report.content().released()));
+                            report.content().released(),
+ report.content().failures().map(simulation.parts::reported)));
         });
     }
 
@@ -95,7 +96,8 @@ final class AgentCalls {
         switch (errand) {
             case Errand.ChooseAddress choose ->
                 agent.tellIn(0, _ -> choose.joining().chose(new Addresses("", "", "", false)));
-            case Errand.AskApplication _ -> agent.tellIn(0, state -> state.life().applicationAsked(Optional.empty()));
+            case Errand.AskApplication _ ->
+                agent.tellIn(0, state -> state.life().applicationAsked(Optional.empty()));
             case Errand.Join join -> join(join.joining(), join.request());
             case Errand.Follow follow -> follow(follow);
             case Errand.SayGoodbye goodbye -> sayGoodbye(goodbye);
@@ -130,7 +132,8 @@ final class AgentCalls {
     private void deliver(Node at, Command command, Consumer<Reply> back) {
         world.message(agent.place, at.place, at, () -> {
             if (at.accepts(command)) {
-                agent.serve(at, command, result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true)));
+                agent.serve(
+                        at, command, result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true)));
             } else {
                 back.accept(new Reply(UNAVAILABLE, Optional.empty(), true));
             }
@@ -162,7 +165,8 @@ final class AgentCalls {
         world.tell(() -> agent.name() + " sends " + step);
         switch (step) {
             case Step.GiveUp up -> giveUp(incarnation, up.token());
-            case Step.Report report -> send(agent.state.life().lead(), amend(incarnation, new Amendment.Ready(report.ready())));
+            case Step.Report report ->
+                send(agent.state.life().lead(), amend(incarnation, new Amendment.Ready(report.ready())));
             default -> send(agent.state.life().lead(), amend(incarnation, new Amendment.Leads(true)));
         }
     }
@@ -212,16 +216,19 @@ final class AgentCalls {
             if (reply.status == 0) {
                 return joining.unanswered("no answer", reply.wasConnected);
             }
-            return switch (reply.result.map(joins -> ((Result.Joins) joins).results().getFirst()).orElse(null)) {
+            return switch (reply.result
+                    .map(joins -> ((Result.Joins) joins).results().getFirst())
+                    .orElse(null)) {
                 case Result.Joined in -> {
                     simulation.checks.answered(in.incarnation(), Objects.requireNonNull(request.instance()));
                     accept(joining, in);
                     yield false;
                 }
                 case Result.Revoked _ -> refuse(joining, 202, null);
-                case Result.Refused no when no.reason() == Result.Refusal.OTHER_INSTANCE ->
-                    refuse(joining, 409, no.number());
-                case Result.Refused no when no.reason() == Result.Refusal.MEMBERSHIP_ENDED -> refuse(joining, 409, null);
+                case Result.Refused no
+                when no.reason() == Result.Refusal.OTHER_INSTANCE -> refuse(joining, 409, no.number());
+                case Result.Refused no
+                when no.reason() == Result.Refusal.MEMBERSHIP_ENDED -> refuse(joining, 409, null);
                 case null, default -> refuse(joining, reply.status == NOT_YET ? NOT_YET : UNAVAILABLE, null);
             };
         }));
@@ -246,8 +253,8 @@ final class AgentCalls {
     }
 
     private static boolean refuse(Joining joining, int status, @Nullable Long living) {
-        Problem problem = new Problem(
-                Problem.TYPE_PREFIX + "unavailable", "", status, "status " + status, null, living);
+        Problem problem =
+                new Problem(Problem.TYPE_PREFIX + "unavailable", "", status, "status " + status, null, living);
         return joining.refused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 
@@ -261,8 +268,17 @@ final class AgentCalls {
             case REVOKE, REVOKE_RUNNING -> new Command.Revoke(agent.group, agent.memberId, incarnation);
             case DRAIN -> amend(self.incarnation(), new Amendment.Drained(true));
         };
-        Runnable _ = call(command, errand.limit().toNanos(), reply -> errand.leaving()
-                .answered(reply.result.filter(Result.Revoked.class::isInstance).isPresent() ? 202 : reply.status, ""));
+        Runnable _ = call(
+                command,
+                errand.limit().toNanos(),
+                reply -> errand.leaving()
+                        .answered(
+                                reply.result
+                                                .filter(Result.Revoked.class::isInstance)
+                                                .isPresent()
+                                        ? 202
+                                        : reply.status,
+                                ""));
         maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
@@ -325,7 +341,10 @@ final class AgentCalls {
 
     private void fetchList(long incarnation) {
         if (listing == incarnation) {
-            world.timer(agent, world.now() + world.between(World.SECOND / 2, 2 * World.SECOND), () -> fetchList(incarnation));
+            world.timer(
+                    agent,
+                    world.now() + world.between(World.SECOND / 2, 2 * World.SECOND),
+                    () -> fetchList(incarnation));
             Node any = anyNode();
             listed = world.chance(0.3) ? any : listed;
             world.message(agent.place, any.place, any, () -> sendList(any));
@@ -343,6 +362,9 @@ final class AgentCalls {
         from.state
                 .shardsOf(agent.group, agent.memberId, incarnation)
                 .ifPresent(list -> world.message(
-                        from.place, agent.place, agent, () -> agent.tell(state -> state.shards().listed(incarnation, list))));
+                        from.place,
+                        agent.place,
+                        agent,
+                        () -> agent.tell(state -> state.shards().listed(incarnation, list))));
     }
 }

@@ -1,15 +1,16 @@
 package io.groupmembership.membership.simulation;
 
-import java.time.Duration;
-import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.sidecar.rules.OnFence;
-import java.util.Optional;
-import io.groupmembership.sidecar.rules.Settings;
-import java.util.SplittableRandom;
-import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.protocol.lease.StopSignal;
+import io.groupmembership.sidecar.rules.Health;
+import io.groupmembership.sidecar.rules.OnFence;
+import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
 /** The options of a simulated agent. */
 record AgentOptions(
         String group,
@@ -38,7 +39,8 @@ record AgentOptions(
         Duration grace = Duration.ofSeconds(random.nextInt(2) * 6L);
         // an agent without a lease or a command would only join
         boolean hasCommand = !isPod && (random.nextBoolean() || whileLeader || !client.hasLease());
-        boolean perShard = hasCommand && !whileLeader && simulation.hasShards && client.hasLease() && random.nextBoolean();
+        boolean perShard =
+                hasCommand && !whileLeader && simulation.hasShards && client.hasLease() && random.nextBoolean();
         return new AgentOptions(
                 client.group.name(),
                 client.memberId,
@@ -46,9 +48,15 @@ record AgentOptions(
                 simulation.nodes().size(),
                 client.hasLease() || simulation.parts.leadsWithoutLease() ? HeartbeatMode.UDP : HeartbeatMode.TCP,
                 hasCommand,
-                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO)).filter(_ -> whileLeader),
+                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO))
+                        .filter(_ -> whileLeader),
                 Optional.of(stopTime).filter(_ -> perShard),
-                new StopMethod(StopSignal.TERM, false, whileLeader || perShard ? grace : Duration.ZERO, Optional.empty(), false),
+                new StopMethod(
+                        StopSignal.TERM,
+                        false,
+                        whileLeader || perShard ? grace : Duration.ZERO,
+                        Optional.empty(),
+                        false),
                 Optional.of(TIMING).filter(_ -> isChecked));
     }
 
@@ -70,6 +78,11 @@ record AgentOptions(
     @Override
     public boolean waitsWhenReplaced() {
         return isPod;
+    }
+
+    @Override
+    public boolean movesFailing() {
+        return true;
     }
 
     @Override

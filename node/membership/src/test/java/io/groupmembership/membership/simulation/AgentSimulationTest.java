@@ -1,9 +1,15 @@
 package io.groupmembership.membership.simulation;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.groupmembership.protocol.api.ShardFailure;
+import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The shipped agent keeps all properties with pods, seats, checks, commands and shards in one group. */
 class AgentSimulationTest {
     private static final int SEEDS = 200;
@@ -17,5 +23,26 @@ class AgentSimulationTest {
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
         assertThat(tally.handovers()).isGreaterThan(20L * SEEDS);
+    }
+
+    static List<ShardMutation> mutations() {
+        return List.of(
+                new ShardMutation("a failure is only shown", "no owner", new Parts() {
+                    @Override
+                    List<ShardFailure> reported(List<ShardFailure> failures) {
+                        return failures.stream().map(one -> new ShardFailure(one.shard(), 1, false)).toList();
+                    }
+                }));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    @Tag("slow")
+    void aBrokenRuleViolatesItsProperty(ShardMutation mutation) {
+        assertThat(Plan.seeds(0, SEEDS)
+                        .mapToObj(seed -> Simulation.run(Plan.ofAgents(seed), mutation.parts()))
+                        .flatMap(outcome -> outcome.violation().stream())
+                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+                .isTrue();
     }
 }

@@ -1,11 +1,12 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.Candidacy;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.OptionalLong;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.Readers;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
 /** A process that asks its agent whether it leads, and relies on each answer for as long as the answer says. */
 class Application extends Actor implements Leader {
     private static final long POLL_NANOS = 500 * World.MILLI;
@@ -97,7 +98,12 @@ class Application extends Actor implements Leader {
             OptionalLong started = agent.startedNanos();
             agent.tellIn(
                     world.delay(),
-                    state -> send(life, state.readers().open(Promises.UNNAMED, started).answer().orElseThrow()));
+                    state -> send(
+                            life,
+                            state.readers()
+                                    .open(Promises.UNNAMED, started)
+                                    .answer()
+                                    .orElseThrow()));
         }
     }
 

@@ -220,6 +220,9 @@ final class Checks {
                     .member(client.group, client.memberId)
                     .filter(member -> member.spec().instance().orElseThrow().equals(client.instance))
                     .isPresent();
+            if (client.alive && client.wants && client.isStayingOut() && excused.contains(client)) {
+                continue;
+            }
             if (client.alive && client.wants) {
                 // where several want the same name, they replace each other, one after the other
                 served.merge(

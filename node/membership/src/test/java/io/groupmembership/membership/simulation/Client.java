@@ -89,6 +89,11 @@ class Client extends Actor {
         return believes();
     }
 
+    /** Whether it waits with its next join, or has only just joined again. */
+    boolean isStayingOut() {
+        return false;
+    }
+
     /** It has answered a ping. */
     void heardOf(long incarnation, long view, long intervalNanos) {}
 

@@ -1,15 +1,15 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.AgentParts;
-import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -60,6 +60,7 @@ record Fault(Kind kind, long atMillis, long seed) {
             case RESTART_WORKER -> new ShardFaults(simulation, random).restartWorker();
             case NEW_POD -> new PodFaults(simulation, random).begin();
             case DISTURB_POD -> new PodFaults(simulation, random).disturb();
+            case BREAK_MACHINE -> new ShardFaults(simulation, random).breakMachine();
             case CRASH_COMMAND -> ofLeaders.crashCommand();
             case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
@@ -151,12 +152,19 @@ record Fault(Kind kind, long atMillis, long seed) {
         RESTORE_WITH_LONG_LEASES,
         NEW_POD,
         DISTURB_POD,
-        CRASH_COMMAND
+        CRASH_COMMAND,
+        BREAK_MACHINE
     }
 
     /** What a plan with all kinds of agents draws in addition. */
     static final List<Kind> OF_AGENTS = List.of(
-            Kind.DISTURB_POD, Kind.DISTURB_POD, Kind.DISTURB_POD, Kind.CRASH_COMMAND, Kind.FAIL_CHECK, Kind.DRAIN, Kind.STOP_AGENT);
+            Kind.DISTURB_POD,
+            Kind.DISTURB_POD,
+            Kind.DISTURB_POD,
+            Kind.CRASH_COMMAND,
+            Kind.FAIL_CHECK,
+            Kind.DRAIN,
+            Kind.STOP_AGENT);
 
     /** What a mixed plan draws in addition. A slow log makes the entries large. */
     static final List<Kind> OF_MIXED = List.of(Kind.SLOW_LINK, Kind.SLOW_LOG, Kind.POLICY, Kind.CUT_SEATS);

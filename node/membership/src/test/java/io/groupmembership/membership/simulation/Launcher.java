@@ -1,12 +1,13 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.Optional;
+import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Signal;
-import io.groupmembership.protocol.lease.StopTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 /**
  * One run of a command that knows nothing of leases: it works for as long as one of its processes lives. This class
  * stands for the processes and their launcher, which goes on while the agent is paused or dead.
@@ -119,9 +120,15 @@ final class Launcher implements Run.Launcher, Leader {
 
     /** In a pod, the agent's latest word may still be on its way. */
     private void checkThatStopIsNeeded() {
-        if (terminateAtNanos != 0 && agent.runs() && !agent.isPod() && agent.state.now().incarnation() == incarnation) {
+        if (terminateAtNanos != 0
+                && agent.runs()
+                && !agent.isPod()
+                && agent.state.now().incarnation() == incarnation) {
             StopTime time = agent.state.application().stopTime();
-            if (agent.state.leaseEnd().filter(end -> time.terminateAt(end) - agent.clockNow() > 0).isPresent()) {
+            if (agent.state
+                    .leaseEnd()
+                    .filter(end -> time.terminateAt(end) - agent.clockNow() > 0)
+                    .isPresent()) {
                 throw new Violation("needless stop: " + name() + " is stopped, although its lease leaves time");
             }
         }
@@ -134,6 +141,10 @@ final class Launcher implements Run.Launcher, Leader {
 
     void exit() {
         end(false, childLives);
+    }
+
+    void crash() {
+        end(false, false);
     }
 
     void kill() {

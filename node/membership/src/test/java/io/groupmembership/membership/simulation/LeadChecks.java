@@ -1,9 +1,9 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.lease.Candidacy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +82,8 @@ final class LeadChecks {
                 continue;
             }
             boolean unready = member.get().eligibility().unready();
-            if (agent.options.check().isPresent() && unready == agent.state.application().isPassing()) {
+            if (agent.options.check().isPresent()
+                    && unready == agent.state.application().isPassing()) {
                 throw new Violation("readiness: the view of " + agent.name() + " contradicts its check");
             }
             if (member.get().eligibility().drained() || (unready && agent.options.role() != Candidacy.Role.STANDS_BY)) {

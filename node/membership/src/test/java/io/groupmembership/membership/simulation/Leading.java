@@ -1,5 +1,11 @@
 package io.groupmembership.membership.simulation;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import io.groupmembership.membership.detection.LeaderRounds;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.GroupKey;
@@ -18,12 +24,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What a node does while it leads, or believes that it does: it forgets all of it when it stops leading. */
-final class Leading {
+final class Leading implements LeaderRounds.Log {
     private final Simulation simulation;
     private final Node node;
-    private final NodeLiveness roll;
-    private final RemovalBatcher cut;
-    private final SeatVotes votes;
+    private final LeaderRounds rounds;
     private final Map<GroupKey, ShardPlanner> planners = new TreeMap<>();
     private final Set<GroupKey> changed = new HashSet<>();
 
@@ -32,9 +36,11 @@ final class Leading {
     Leading(Simulation simulation, Node node) {
         this.simulation = simulation;
         this.node = node;
-        this.roll = simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow());
-        this.votes = simulation.parts.seatVotes(node.clockNow());
-        this.cut = new RemovalBatcher(simulation.timing);
+        this.rounds = new LeaderRounds(
+                this,
+                simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow()),
+                new RemovalBatcher(simulation.timing),
+                simulation.parts.seatVotes(node.clockNow()));
         node.state.shardedGroups().forEach(this::shardsChanged);
     }
 
@@ -55,15 +61,14 @@ final class Leading {
                 if (!moves.isEmpty()) {
                     Command.MoveShards plan = new Command.MoveShards(group, moves);
                     repeated.planned(plan, map);
-                    simulation.raft.proposeAsLeader(node, plan);
+                    simulation.raft.proposeAsLeader(node, plan, () -> {});
                 }
             }
         });
     }
 
     void heard(Command.Beat beat, Map<GroupKey, Integer> missing) {
-        roll.heard(beat, configured(), node.clockNow());
-        cut.missing(beat.nodeId(), missing, node.clockNow());
+        rounds.heard(beat, missing, configured(), node.clockNow());
     }
 
     private Set<String> configured() {
@@ -73,24 +78,52 @@ final class Leading {
     }
 
     void suspected(Command.Target target) {
-        cut.suspected(target, node.clockNow());
+        rounds.suspected(target, node.clockNow());
     }
 
     void voted(PeerMessage.SeatReport report) {
-        votes.heard(report, node.clockNow());
+        rounds.voted(report, node.clockNow());
         countVotes();
     }
 
-    private void countVotes() {
-        votes.due(node.state, node.clockNow()).forEach(command -> simulation.raft.proposeAsLeader(node, command));
+    void countVotes() {
+        rounds.countVotes(true, node.clockNow());
     }
 
     void turn() {
         planShards();
         countVotes();
-        roll.turn(simulation.log.size() - 1L, node.state.nodes(), node.state::longestLeaseMillis, node.clockNow())
-                .forEach(command -> simulation.raft.proposeAsLeader(node, command));
-        RemoveCommands.of(cut.due(node.state, node.clockNow()))
-                .forEach(command -> simulation.raft.propose(node, command));
+        rounds.turn(simulation.log.size() - 1L, node.clockNow());
+    }
+
+    @Override
+    public <T> T read(Function<MembershipState, T> reader) {
+        return reader.apply(node.state);
+    }
+
+    @Override
+    public BooleanSupplier proposeAboutNodes(List<Command> commands) {
+        return all(commands, (command, done) -> simulation.raft.proposeAsLeader(node, command, done));
+    }
+
+    @Override
+    public BooleanSupplier proposeAboutSeats(List<Command> commands) {
+        return all(commands, (command, done) -> simulation.raft.proposeAsLeader(node, command, () -> {
+            done.run();
+            simulation.world.timer(node, 0, node::countVotes);
+        }));
+    }
+
+    @Override
+    public BooleanSupplier remove(List<Command.Target> targets) {
+        return all(RemoveCommands.of(targets), (command, done) -> simulation.raft.propose(node, command, _ -> done.run()));
+    }
+
+    /** A proposal that gets no answer fails after a time limit. */
+    private BooleanSupplier all(List<? extends Command> commands, BiConsumer<Command, Runnable> proposal) {
+        AtomicInteger open = new AtomicInteger(commands.size());
+        long limitNanos = simulation.world.now() + Raft.REQUEST_NANOS;
+        commands.forEach(command -> proposal.accept(command, open::decrementAndGet));
+        return () -> open.get() <= 0 || simulation.world.now() > limitNanos;
     }
 }

@@ -28,7 +28,9 @@ final class LinkTrials extends Faults {
                 .limit(2)
                 .filter(member -> simulation.clientOf(member).believes() && member.revocation() == null)
                 .toList();
-        if (candidates.size() < 2 || simulation.successionNanos() > 0) {
+        // a long lease would outlast the trial
+        boolean isLong = state.policy(PAYMENTS).slowest().leaseMillis() * World.MILLI > NANOS / 4;
+        if (candidates.size() < 2 || simulation.successionNanos() > 0 || isLong) {
             return;
         }
         Member leader = candidates.getFirst();

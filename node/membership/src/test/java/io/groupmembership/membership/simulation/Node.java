@@ -404,6 +404,12 @@ final class Node extends Actor implements EventSink {
         }
     }
 
+    void countVotes() {
+        if (leading != null) {
+            leading.countVotes();
+        }
+    }
+
     void voted(PeerMessage.SeatReport report) {
         if (leading != null) {
             leading.voted(report);

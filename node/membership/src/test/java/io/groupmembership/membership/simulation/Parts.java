@@ -1,9 +1,7 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.AgentParts;
-import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Settings;
+import java.util.List;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
@@ -25,6 +23,10 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.Settings;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -110,6 +112,11 @@ class Parts implements SimulatedState.Mutation {
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
         return new AgentState(settings, parts, output::say, output, nowNanos);
+    }
+
+    /** What the nodes hear of an agent's failures. */
+    List<ShardFailure> reported(List<ShardFailure> failures) {
+        return failures;
     }
 
     boolean lateAnswerNeedsFullView() {

@@ -188,7 +188,13 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             Fault.Kind kind = Fault.OF_AGENTS.get(random.nextInt(Fault.OF_AGENTS.size()));
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
         }
-        return usual.with(faults);
+        if (random.nextBoolean()) {
+            // after any disaster, which may lose the format level
+            faults.add(new Fault(Fault.Kind.BREAK_MACHINE, random.nextLong(50_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        // the shortest intervals cost ten times the events, and add nothing here
+        GroupPolicy policy = usual.hasCurrentAgents() ? SEAT_POLICIES.get(random.nextInt(4) == 0 ? 0 : 3) : usual.policy;
+        return new Plan(seed, usual.nodes, usual.clocksDrift, policy, usual.ending, List.copyOf(faults));
     }
 
     boolean isMixed() {

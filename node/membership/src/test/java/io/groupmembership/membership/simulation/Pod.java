@@ -1,11 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import java.util.ArrayList;
-import io.groupmembership.sidecar.rules.MemberState;
-import java.util.Objects;
-import io.groupmembership.protocol.lease.Promises;
-import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
@@ -13,10 +7,15 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.pod.PodSeen;
 import io.groupmembership.membership.pod.RunRule.Fate;
-import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Self;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -96,7 +95,7 @@ final class Pod {
 
     private void stopAgent(boolean goodbye) {
         if (!agent.ends && goodbye) {
-            agent.leave();
+            agent.terminate();
         }
         replace(agent);
     }
@@ -183,7 +182,11 @@ final class Pod {
     }
 
     private static Self answerTo(AgentState state, long started) {
-        return state.readers().open(Promises.UNNAMED, OptionalLong.of(started)).answer().orElseThrow().self();
+        return state.readers()
+                .open(Promises.UNNAMED, OptionalLong.of(started))
+                .answer()
+                .orElseThrow()
+                .self();
     }
 
     long incarnation() {

@@ -1,16 +1,17 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
-import java.util.function.Consumer;
-import java.util.HashMap;
-import java.util.Map;
 import io.groupmembership.membership.Member;
-import java.util.Optional;
-import java.util.OptionalLong;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.pod.PodJoin;
 import io.groupmembership.protocol.PodRun;
-import io.groupmembership.membership.Result;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
 /** The agent of a pod: whoever believes to be a member is the application beside it. */
 final class PodAgent extends Agent {
     private final Simulation simulation;
@@ -45,6 +46,16 @@ final class PodAgent extends Agent {
         return OptionalLong.of(pod.startedNanos());
     }
 
+    /** The kubelet does not stop the agent of a deleted pod before its application. */
+    @Override
+    void leave() {
+        pod.agentEnds(true);
+    }
+
+    void terminate() {
+        super.leave();
+    }
+
     @Override
     void die() {
         super.die();
@@ -62,11 +73,14 @@ final class PodAgent extends Agent {
     void serve(Node node, Command command, Consumer<Optional<Result>> answer) {
         Optional<Member> found = simulation.mostRecent().orElse(node).state.member(group, memberId);
         switch (command) {
-            case Command.Join join when pod.rules.looks() -> join(node, join.joiners().getFirst(), found, answer);
+            case Command.Join join
+            when pod.rules.looks() -> join(node, join.joiners().getFirst(), found, answer);
             case Command.Leave leave -> {
-                switch (found.map(member -> pod.rules.goodbye(pod.seen(), member.spec())).orElse(PodGoodbye.ENDED)) {
+                switch (found.map(member -> pod.rules.goodbye(pod.seen(), member.spec()))
+                        .orElse(PodGoodbye.ENDED)) {
                     case ENDED -> super.serve(node, leave, answer);
-                    case UNCERTAIN -> super.serve(node, new Command.Revoke(group, memberId, leave.incarnation()), answer);
+                    case UNCERTAIN ->
+                        super.serve(node, new Command.Revoke(group, memberId, leave.incarnation()), answer);
                     case RUNS -> answer.accept(Optional.empty());
                 }
             }
@@ -83,12 +97,17 @@ final class PodAgent extends Agent {
             }
             case PodJoin.EndFormer end -> {
                 answer.accept(Optional.empty());
-                pod.end(node, end.former(), pod.rules.fate(pod.seen(), group.name(), end.former().spec()));
+                pod.end(
+                        node,
+                        end.former(),
+                        pod.rules.fate(pod.seen(), group.name(), end.former().spec()));
             }
-            case PodJoin.NotYet no when no.waiting().isPresent() ->
+            case PodJoin.NotYet no
+            when no.waiting().isPresent() ->
                 simulation.raft.propose(
                         node,
-                        new Command.Withdraw(group, memberId, no.waiting().get().instance().orElseThrow()),
+                        new Command.Withdraw(
+                                group, memberId, no.waiting().get().instance().orElseThrow()),
                         _ -> answer.accept(Optional.empty()));
             case PodJoin.NotYet _ -> answer.accept(Optional.empty());
         }

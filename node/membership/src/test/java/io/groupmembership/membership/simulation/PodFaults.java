@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import java.util.SplittableRandom;
+
 /** What happens to pods, beside what happens to all agents. */
 final class PodFaults extends Faults {
     PodFaults(Simulation simulation, SplittableRandom random) {

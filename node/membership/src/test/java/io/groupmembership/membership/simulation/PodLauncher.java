@@ -1,13 +1,14 @@
 package io.groupmembership.membership.simulation;
 
-import java.time.Duration;
 import io.groupmembership.membership.simulation.Fault.Kind;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.OptionalLong;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Self;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
 /** The first process of a pod's container, which runs the command while the member leads. It follows {@code pod.c}. */
 final class PodLauncher extends Application {
     private final Simulation simulation;
@@ -65,7 +66,8 @@ final class PodLauncher extends Application {
         }
         Self self = latest.self();
         long endNanos = self.leads() ? Objects.requireNonNull(self.leaseEndsNanos()) : 0;
-        Run.Times times = new Run.Times(latest.stopTime().terminateAt(endNanos), latest.stopTime().killAt(endNanos), 0);
+        Run.Times times = new Run.Times(
+                latest.stopTime().terminateAt(endNanos), latest.stopTime().killAt(endNanos), 0);
         if (run != null && run.leadsWith() == 0) {
             run = null;
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Who leads, and what comes into the log. Whoever leads has a majority of the configuration when it appends. */
 final class Raft {
     /** For how long a request is sent again, and how soon. */
-    private static final long REQUEST_NANOS = 5 * World.SECOND;
+    static final long REQUEST_NANOS = 5 * World.SECOND;
 
     private static final long AGAIN_NANOS = 100 * World.MILLI;
 
@@ -160,9 +160,11 @@ final class Raft {
     }
 
     /** What a node found out as the leader is not sent on to the next one. */
-    void proposeAsLeader(Node leader, Command command) {
+    void proposeAsLeader(Node leader, Command command, Runnable done) {
         if (log.leader == leader.place) {
-            commit(leader.place, command, result -> {}, () -> {});
+            commit(leader.place, command, _ -> done.run(), done);
+        } else {
+            done.run();
         }
     }
 

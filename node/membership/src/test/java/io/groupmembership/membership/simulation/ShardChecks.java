@@ -94,7 +94,9 @@ final class ShardChecks {
      * join or a late request may have begun a rebalance, which gets the time to finish.
      */
     void complete(GroupKey group) {
-        if (unrest(group).isPresent()) {
+        boolean isTried = agentsOf(group).stream().anyMatch(agent -> agent.isBroken);
+        // a broken member tries shards again from time to time
+        for (int left = isTried ? 3 : 1; left > 0 && unrest(group).isPresent(); left--) {
             simulation.world.runUntil(simulation.world.now() + REBALANCE_NANOS);
         }
         unrest(group).ifPresent(what -> {
@@ -129,7 +131,8 @@ final class ShardChecks {
             return Optional.of("no owner: " + working + " of " + summary.nextCount() + " shards of " + group.name()
                     + " are being worked on");
         }
-        if (most - leastWithRoom > 1) {
+        // a shard also counts for a member that avoids it
+        if (most - leastWithRoom > 1 && summary.takers().stream().allMatch(taker -> taker.failures().isEmpty())) {
             return Optional.of("balance: members of " + group.name() + " have " + leastWithRoom + " to " + most);
         }
         return Optional.empty();
@@ -137,9 +140,9 @@ final class ShardChecks {
 
     private static boolean takes(Agent agent, MembershipState state) {
         return agent.hasValidLease()
+ && !agent.isBroken
                 && agent.workers.stream().anyMatch(worker -> worker.alive)
-                && agent
-                        .memberIn(state)
+                && agent.memberIn(state)
                         .map(Member::eligibility)
                         .filter(own -> !own.drained() && !own.unready())
                         .isPresent();

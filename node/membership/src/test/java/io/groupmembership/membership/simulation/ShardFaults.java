@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -29,10 +30,22 @@ final class ShardFaults extends Faults {
     private void aWorker(Consumer<ShardReader> what) {
         anyMember(client -> {
             List<ShardWorker> workers = ((Agent) client).workers;
-            if (!workers.isEmpty() && workers.get(oneOf(workers.size())) instanceof ShardReader reader && reader.runs()) {
+            if (!workers.isEmpty()
+                    && workers.get(oneOf(workers.size())) instanceof ShardReader reader
+                    && reader.runs()) {
                 what.accept(reader);
             }
         });
+    }
+
+    void breakMachine() {
+        admin(FormatLevel.SEAT_MOVES.raisingCommand());
+        simulation.agents().stream()
+                .filter(agent -> agent.alive && agent.options.perShard().isPresent() && chance(0.7))
+                .forEach(agent -> {
+                    world.tell(() -> "no command of a shard works on " + agent.name() + " any more");
+                    agent.breakShards();
+                });
     }
 
     void pauseWorker() {

@@ -1,15 +1,16 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.function.Consumer;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.rules.OwnShards;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.sidecar.rules.OwnShards;
-import io.groupmembership.protocol.lease.Ownership;
 import java.util.Set;
+import java.util.function.Consumer;
+
 /** An application that asks the local API for shards. It starts a shard only when all earlier stops have ended. */
 final class ShardReader extends ShardWorker {
     private final boolean acknowledges;
@@ -53,7 +54,10 @@ final class ShardReader extends ShardWorker {
     }
 
     private void poll() {
-        ask(world.delay(), latest.version(), answer -> world.timer(this, world.now() + world.delay(), () -> receive(answer)));
+        ask(
+                world.delay(),
+                latest.version(),
+                answer -> world.timer(this, world.now() + world.delay(), () -> receive(answer)));
     }
 
     private void ask(long nanos, long after, Consumer<Ownership.Answer> reply) {

@@ -3,6 +3,7 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** Something that works on shards for as long as it believes that it may. This class stands for {@code --per-shard}. */
 class ShardWorker extends Actor {
     /** @param count of the shards, which decides what keys the shard stands for */

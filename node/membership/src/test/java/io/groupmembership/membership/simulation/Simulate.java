@@ -19,8 +19,8 @@ public final class Simulate {
     private long from;
     private long minutes;
     private long story = -1;
-    private List<LongFunction<Plan>> kinds =
-            List.of(Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed, Plan::ofAgents);
+    private List<LongFunction<Plan>> kinds = List.of(
+            Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed, Plan::ofAgents);
 
     private Simulate() {}
 

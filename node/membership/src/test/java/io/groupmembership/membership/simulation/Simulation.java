@@ -331,7 +331,8 @@ final class Simulation {
     /** @param number tells it from all others, and all that is chance about it comes from that */
     Optional<Client> addClient(long number, GroupKey group, String memberId) {
         // the names of pods are protected by their identities
-        if (clients.size() >= mostClients - ROOM_FOR_PODS * pods.size() || pods.stream().anyMatch(pod -> pod.name.equals(memberId))) {
+        if (clients.size() >= mostClients - ROOM_FOR_PODS * pods.size()
+                || pods.stream().anyMatch(pod -> pod.name.equals(memberId))) {
             return Optional.empty();
         }
         int place = NODE_PLACES + clients.size();

@@ -1,12 +1,11 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Following;
 import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.protocol.PodRun;
-import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.Member;
-import io.groupmembership.membership.ViewChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,11 +53,25 @@ final class ViewStream {
         if (node.isUpToDate()) {
             node.streams.add(this);
             flush();
+            if (!agent.hasLease()) {
+                endIfCutOff();
+            }
         } else if (world.now() < untilNanos) {
             world.timer(node, world.now() + 100 * World.MILLI, () -> begin(untilNanos));
         } else {
             arrive(() -> agent.calls.broke(this));
         }
+    }
+
+    /** A node that has lost the others ends its streams. Older ones don't, which only an agent with a lease notices. */
+    private void endIfCutOff() {
+        world.timer(node, world.now() + 2 * BARRIER_NANOS, () -> {
+            if (!closed && !silent && !node.isUpToDate()) {
+                arrive(() -> agent.calls.broke(this));
+            } else if (!closed) {
+                endIfCutOff();
+            }
+        });
     }
 
     /** Sends what the node has applied. */
@@ -84,7 +97,9 @@ final class ViewStream {
                 false,
                 change.view(),
                 change.leader(),
-                Stream.concat(change.joined().stream(), change.amended().stream()).filter(this::isOwn).findFirst(),
+                Stream.concat(change.joined().stream(), change.amended().stream())
+                        .filter(this::isOwn)
+                        .findFirst(),
                 change.left().stream()
                         .filter(left -> isOwn(left.member()))
                         .map(left -> left.reason().word())
@@ -109,9 +124,11 @@ final class ViewStream {
                 leader.orElse(null),
                 listed.map(Member::incarnation).orElse(0L),
                 leftReason.orElse(null),
-                own.map(one -> new GroupEvent.Lead(one.eligibility().drained(), !one.eligibility().unready(), one.leadOrder()))
+                own.map(one -> new GroupEvent.Lead(
+                                one.eligibility().drained(), !one.eligibility().unready(), one.leadOrder()))
                         .orElse(null),
-                own.filter(one -> one.spec().metadata().containsKey(PodRun.METADATA)).isPresent());
+                own.filter(one -> one.spec().metadata().containsKey(PodRun.METADATA))
+                        .isPresent());
     }
 
     private boolean isOwn(Member member) {

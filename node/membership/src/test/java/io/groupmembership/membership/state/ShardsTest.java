@@ -1,5 +1,7 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.membership.StateSize;
 import static io.groupmembership.membership.state.TestCluster.ORDERS;
 import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,6 +97,28 @@ class ShardsTest {
                 takers.forEach(id -> report(id, list(id).capacity(), list(id).recalled()));
             } while (plan());
         }
+    }
+
+    @Test
+    void failuresSurviveTheLogAndASnapshotAndGoWithTheirMember() {
+        cluster.apply(new Command.PutShards(PAYMENTS, 2));
+        join();
+        assertThat(list("m1").failures()).as("below level 8").isNull();
+        List<ShardFailure> failures = List.of(new ShardFailure(1, 255, false), new ShardFailure(9, 0, true));
+        long incarnation = cluster.member(PAYMENTS, "m1").incarnation();
+        StateSize before = new StateMeter(cluster.state(), 3).size();
+
+        cluster.apply(new Command.ReportShards(PAYMENTS, "m1", incarnation, 2, List.of(), Optional.of(failures)));
+        report("m1", 2, List.of());
+
+        assertThat(TestCluster.restore(cluster.snapshot()).shardsOf(PAYMENTS, "m1", incarnation).orElseThrow().failures())
+                .isEqualTo(failures);
+        assertThat(table().problem())
+                .isEqualTo(new ShardTable.ShardProblem("Failing", "the command of shard 1 keeps failing on m1 with exit code 255"));
+        assertThat(new StateMeter(cluster.state(), 3).size()).isNotEqualTo(before);
+        leave();
+        join();
+        assertThat(table().problem()).isNull();
     }
 
     private void settled(int members, int shards) {

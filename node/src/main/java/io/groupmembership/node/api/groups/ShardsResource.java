@@ -1,5 +1,10 @@
 package io.groupmembership.node.api.groups;
 
+import io.groupmembership.membership.FormatLevel;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
@@ -163,7 +168,11 @@ public class ShardsResource {
                 ResourceNames.memberId(memberId),
                 Incarnations.required(http),
                 upTo("capacity", report.capacity(), Limits.SHARDS),
-                grants(Objects.requireNonNullElse(report.released(), List.of())));
+                grants(Objects.requireNonNullElse(report.released(), List.of())),
+                Optional.ofNullable(report.failures())
+                        .map(ShardsResource::failures)
+                        // such a record must not raise the level
+                        .filter(_ -> writes.level().includes(FormatLevel.SEAT_MOVES)));
         return (OutageAccess.isByKey(http) ? givingUp(http, asked) : CompletableFuture.completedFuture(asked))
                 .thenCompose(command -> writes.propose(
                         http,
@@ -184,7 +193,7 @@ public class ShardsResource {
                             http,
                             capacity == asked.capacity() || !asked.released().isEmpty());
                     return new Command.ReportShards(
-                            asked.group(), asked.memberId(), asked.incarnation(), capacity, asked.released());
+                            asked.group(), asked.memberId(), asked.incarnation(), capacity, asked.released(), asked.failures());
                 });
     }
 
@@ -201,6 +210,27 @@ public class ShardsResource {
             grants.add(new Grant(upTo(field + ".shard", one.shard(), Limits.SHARDS - 1), one.token()));
         }
         return grants;
+    }
+
+    private static List<ShardFailure> failures(List<ShardReport.@Nullable Failed> failed) {
+        if (failed.size() > ShardFailure.MAX) {
+            throw Problems.invalidField("failures", "must have at most " + ShardFailure.MAX + " entries");
+        }
+        Map<Integer, ShardFailure> failures = new LinkedHashMap<>();
+        for (ShardReport.Failed one : failed) {
+            String field = "failures[" + failures.size() + "]";
+            if (one == null) {
+                throw Problems.invalidField(field, "is required");
+            }
+            ShardFailure failure = new ShardFailure(
+                    upTo(field + ".shard", one.shard(), Limits.SHARDS - 1),
+                    upTo(field + ".exitCode", one.exitCode(), 255),
+                    Boolean.TRUE.equals(one.avoided()));
+            if (failures.put(failure.shard(), failure) != null) {
+                throw Problems.invalidField(field + ".shard", "is listed twice");
+            }
+        }
+        return List.copyOf(failures.values());
     }
 
     private static int upTo(String field, @Nullable Integer number, int most) {

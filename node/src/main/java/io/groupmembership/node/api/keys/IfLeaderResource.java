@@ -47,31 +47,7 @@ public class IfLeaderResource {
             operationId = "putValueIfLeader",
             summary = "Write a value as the leader of a group",
             description = "Like putValue, but" + ONLY_IF)
-    @RequestBody(
-            description = "The value: any bytes of any type",
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_OCTET_STREAM,
-                            schema = @Schema(type = SchemaType.STRING, format = "binary")))
-    @APIResponse(
-            responseCode = "201",
-            description = "The key is new",
-            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_JSON,
-                            schema = @Schema(implementation = KeyVersion.class)))
-    @APIResponse(
-            responseCode = "200",
-            description = "The key has a new value",
-            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_JSON,
-                            schema = @Schema(implementation = KeyVersion.class)))
     @APIResponse(responseCode = "409", ref = "NotLeader")
-    @APIResponse(responseCode = "412", ref = "ConditionFailed")
-    @APIResponse(responseCode = "507", ref = "Full")
     public CompletionStage<Response> put(
             @PathParam("namespace") String namespace,
             @PathParam("group") String group,
@@ -87,10 +63,7 @@ public class IfLeaderResource {
             operationId = "deleteValueIfLeader",
             summary = "Delete a key as the leader of a group",
             description = "Like deleteValue, but" + ONLY_IF)
-    @APIResponse(responseCode = "204", description = "The key is deleted")
-    @APIResponse(responseCode = "404", ref = "NotFound")
     @APIResponse(responseCode = "409", ref = "NotLeader")
-    @APIResponse(responseCode = "412", ref = "ConditionFailed")
     public CompletionStage<Response> delete(
             @PathParam("namespace") String namespace,
             @PathParam("group") String group,

@@ -45,31 +45,7 @@ public class IfOwnerResource {
             operationId = "putValueIfOwner",
             summary = "Write a value as the owner of a shard",
             description = "Like putValue, but" + ONLY_IF)
-    @RequestBody(
-            description = "The value: any bytes of any type",
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_OCTET_STREAM,
-                            schema = @Schema(type = SchemaType.STRING, format = "binary")))
-    @APIResponse(
-            responseCode = "201",
-            description = "The key is new",
-            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_JSON,
-                            schema = @Schema(implementation = KeyVersion.class)))
-    @APIResponse(
-            responseCode = "200",
-            description = "The key has a new value",
-            headers = @Header(name = "ETag", description = "The version", schema = @Schema(type = SchemaType.STRING)),
-            content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_JSON,
-                            schema = @Schema(implementation = KeyVersion.class)))
     @APIResponse(responseCode = "409", ref = "NotOwner")
-    @APIResponse(responseCode = "412", ref = "ConditionFailed")
-    @APIResponse(responseCode = "507", ref = "Full")
     public CompletionStage<Response> put(
             @PathParam("namespace") String namespace,
             @PathParam("group") String group,
@@ -86,10 +62,7 @@ public class IfOwnerResource {
             operationId = "deleteValueIfOwner",
             summary = "Delete a key as the owner of a shard",
             description = "Like deleteValue, but" + ONLY_IF)
-    @APIResponse(responseCode = "204", description = "The key is deleted")
-    @APIResponse(responseCode = "404", ref = "NotFound")
     @APIResponse(responseCode = "409", ref = "NotOwner")
-    @APIResponse(responseCode = "412", ref = "ConditionFailed")
     public CompletionStage<Response> delete(
             @PathParam("namespace") String namespace,
             @PathParam("group") String group,

@@ -195,10 +195,11 @@ final class FieldDescriptions {
                             "takers", "how many members can get shards",
                             "least", "the fewest shards that a taker has",
                             "most", "the most shards that a taker has",
-                            "problem", "why shards have no owner, or don't move; absent if all is well",
+                            "problem", "why shards have no owner, don't move, or fail; absent if all is well",
                             "owners", "a hint: they may have changed by the time a request arrives")),
-            Map.entry("ShardProblem", Map.of("reason", "NoTakers, AtCapacity, Stuck, Resizing or Assigning")),
-            Map.entry("ShardReport", Map.of("capacity", "how many shards the member takes at most")),
+            Map.entry("ShardProblem", Map.of("reason", "NoTakers, AtCapacity, Stuck, Resizing, Failing or Assigning")),
+            Map.entry("ShardReport", Map.of("capacity", "how many shards the member takes at most", "failures", "replace the member's earlier ones; ignored below format level 8")),
+            Map.entry("ShardFailure", Map.of("avoided", "whether the member asks that others take the shard")),
             Map.entry(
                     "SilentMembers",
                     Map.of(

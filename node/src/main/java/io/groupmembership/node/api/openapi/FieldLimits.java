@@ -1,5 +1,6 @@
 package io.groupmembership.node.api.openapi;
 
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.node.api.members.EvidenceValidation;
@@ -43,7 +44,8 @@ public final class FieldLimits {
                         "NamespaceLimits",
                         "ShardSettings",
                         "ShardReport",
-                        "Released")
+                        "Released",
+"Failed")
                 .forEach(name -> in(schemas, name)
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));
@@ -67,6 +69,9 @@ public final class FieldLimits {
         range(in(in(schemas, "ShardSettings").getProperties(), "count"), 0, Limits.SHARDS);
         range(in(in(schemas, "ShardReport").getProperties(), "capacity"), 0, Limits.SHARDS);
         range(in(in(schemas, "Released").getProperties(), "shard"), 0, Limits.SHARDS - 1);
+        range(in(in(schemas, "Failed").getProperties(), "shard"), 0, Limits.SHARDS - 1);
+        range(in(in(schemas, "Failed").getProperties(), "exitCode"), 0, 255);
+        in(in(schemas, "ShardReport").getProperties(), "failures").setMaxItems(ShardFailure.MAX);
         in(in(schemas, "Released").getProperties(), "token").setMinimum(BigDecimal.ONE);
         api.getPaths()
                 .getPathItems()

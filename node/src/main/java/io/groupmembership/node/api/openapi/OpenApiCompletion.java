@@ -68,6 +68,7 @@ public final class OpenApiCompletion implements OASFilter {
     public void filterOpenAPI(OpenAPI api) {
         addComponents(api);
         addStreams(api);
+        completeFencedWrites(api);
         FieldDescriptions.addTo(api);
         FieldLimits.addTo(api);
         api.getPaths()
@@ -75,6 +76,20 @@ public final class OpenApiCompletion implements OASFilter {
                 .forEach((path, item) ->
                         item.getOperations().forEach((method, operation) -> complete(path, method, operation)));
         AccessDescription.addTo(api);
+    }
+
+    /** They have the body and the responses of the plain write, whose name theirs begins with. */
+    private static void completeFencedWrites(OpenAPI api) {
+        Map<String, Operation> byId = new TreeMap<>();
+        api.getPaths().getPathItems().values().forEach(item ->
+                item.getOperations().values().forEach(operation -> byId.put(operation.getOperationId(), operation)));
+        byId.forEach((id, fenced) -> {
+            Operation plain = byId.get(id.replaceFirst("If(Leader|Owner)$", ""));
+            if (plain != null && !id.equals(plain.getOperationId())) {
+                fenced.setRequestBody(plain.getRequestBody());
+                plain.getResponses().getAPIResponses().forEach(fenced.getResponses()::addAPIResponse);
+            }
+        });
     }
 
     private static void addComponents(OpenAPI api) {

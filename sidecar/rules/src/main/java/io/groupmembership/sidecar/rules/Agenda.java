@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
+
 /** The present moment, and when the rules must be asked again. All times are those of the boot clock. */
 final class Agenda {
     private static final long IDLE_NANOS = Duration.ofHours(1).toNanos();

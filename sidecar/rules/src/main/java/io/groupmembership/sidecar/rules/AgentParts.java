@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.AgentInstance;
+import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Lending;
-import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
-import java.util.random.RandomGenerator;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
+
 /** Creates what an agent is made of. The simulator overrides this to break one rule at a time. */
 public class AgentParts {
     private final Machine machine;

@@ -1,15 +1,16 @@
 package io.groupmembership.sidecar.rules;
 
-import java.util.ArrayDeque;
-import io.groupmembership.protocol.lease.Candidacy;
-import java.util.function.Consumer;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Promises;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.groupmembership.protocol.lease.Promises;
 import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One agent: its lease and its lead, and the parts that decide everything else. Each change of state is one line of
  * output.
@@ -293,7 +294,9 @@ public class AgentState {
         if (recent.size() > MAX_RECENT) {
             recent.remove();
         }
-        line(next.word(), (incarnation == 0 || next == MemberState.JOINING ? "" : " incarnation " + incarnation) + more);
+        line(
+                next.word(),
+                (incarnation == 0 || next == MemberState.JOINING ? "" : " incarnation " + incarnation) + more);
         publish();
     }
 

@@ -1,14 +1,11 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.Durations;
-import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.lease.Candidacy.Role;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** What the agent knows about its application: whether it works, and how long it has to stop. */
 public final class ApplicationState {
@@ -37,11 +34,15 @@ public final class ApplicationState {
     ApplicationState(AgentState agent) {
         this.agent = agent;
         settings = agent.settings;
-        requestedStopTime = settings.whileLeader().map(WhileLeader.Options::stopTime).or(settings::perShard);
+        requestedStopTime =
+                settings.whileLeader().map(WhileLeader.Options::stopTime).or(settings::perShard);
         // a sidecar that exits would only be started again
         refusesShrinking = settings.hasCommand()
-                && settings.whileLeader().filter(WhileLeader.Options::isStopTimeGiven).isPresent();
-        stopTime = new StopTime(requestedStopTime.isEmpty() ? WhileMember.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
+                && settings.whileLeader()
+                        .filter(WhileLeader.Options::isStopTimeGiven)
+                        .isPresent();
+        stopTime = new StopTime(
+                requestedStopTime.isEmpty() ? WhileMember.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
     }
 
     // ---- what the membership says
@@ -85,7 +86,8 @@ public final class ApplicationState {
                     + (requested.toSeconds() / 4 + 2) + "s --misses 10");
             return;
         }
-        agent.remarks.say(switch (stopTime.fit()) {
+        agent.remarks.say(
+                switch (stopTime.fit()) {
                     case SAFE -> "the stop time of " + time + " fits the group's policy again";
                     case TIGHT ->
                         "warning: with a stop time of " + time + ", the death of a node may stop the command. "
@@ -117,7 +119,9 @@ public final class ApplicationState {
 
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
     Duration grace() {
-        return settings.role() == Role.STANDS_BY && !passes ? Duration.ZERO : settings.stop().grace();
+        return settings.role() == Role.STANDS_BY && !passes
+                ? Duration.ZERO
+                : settings.stop().grace();
     }
 
     /** Why the command must not run at all. */

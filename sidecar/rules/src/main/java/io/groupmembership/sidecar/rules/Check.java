@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
 import java.util.Optional;
+
 /**
  * Decides when to check the application, and what follows from its {@link Health}. An application that runs only on the
  * leader is checked only then, and its failure ends the member's lead.

@@ -1,13 +1,14 @@
 package io.groupmembership.sidecar.rules;
 
-import java.util.ArrayList;
 import io.groupmembership.protocol.api.CommandResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+
 /**
  * Decides when the agent starts and stops its command, and when it exits. This class is the agent without a command,
  * which a signal ends. Its subclasses are the three ways to run one.
@@ -166,7 +167,8 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
 
     /** The nodes are told when the member leaves. */
     final void record(Run run, int code) {
-        result = Optional.of(new CommandResult(code, agent.agenda.since(run.startedNanos).toMillis()));
+        result = Optional.of(
+                new CommandResult(code, agent.agenda.since(run.startedNanos).toMillis()));
     }
 
     /** The member leaves, and the agent exits. */

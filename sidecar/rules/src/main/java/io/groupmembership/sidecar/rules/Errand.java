@@ -1,9 +1,10 @@
 package io.groupmembership.sidecar.rules;
 
-import java.time.Duration;
 import io.groupmembership.protocol.HostPort;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+
 /** What the member's {@link Life} needs next. Report the result to the stage that it names. */
 public sealed interface Errand {
     /** @param remoteNodes the nodes that a node has named when it refused loopback; empty if none has */

@@ -1,9 +1,10 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.lease.StreamLag;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.protocol.lease.StreamLag;
+
 /**
  * Follows one incarnation of the member through the views of its group, with one event stream at a time.
  *
@@ -54,8 +55,8 @@ public final class Following implements Life.Stage {
         lag.progressed(openedNanos);
         // from now on, there is a time to move it
         agent.agenda.changed();
-        return Optional.of(
-                new Errand.Follow(this, incarnation, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(knownView)));
+        return Optional.of(new Errand.Follow(
+                this, incarnation, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(knownView)));
     }
 
     void guard() {

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.rules;
 
-import java.time.Duration;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.api.Problem;
+import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.groupmembership.protocol.api.Problem;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Asks one node after the other until one has decided on a join. {@link JoinDecision} interprets the responses.
  * Repetitions of a request have the same Idempotency-Key; a different request gets another key.
@@ -175,7 +176,8 @@ public final class Joining implements Life.Stage {
         if (!finish()) {
             return false;
         }
-        JoinDecision decision = JoinDecision.of(status, retryAfter, problem, agent.now().incarnation());
+        JoinDecision decision =
+                JoinDecision.of(status, retryAfter, problem, agent.now().incarnation());
         boolean isSure = status < 500 || SURELY_REFUSED.contains(problem.type());
         learn(decision instanceof JoinDecision.Await ? Known.WAITING : isSure ? Known.REFUSED : Known.UNCERTAIN);
         if (!unreachedBy.isEmpty() && remoteNodes.isEmpty() && !repeats) {
@@ -267,8 +269,10 @@ public final class Joining implements Life.Stage {
 
     private void retry(Duration pause, String why) {
         if (instance == null && agent.agenda.since(begunNanos).plus(pause).compareTo(PATIENCE_WITHOUT_AGENT) > 0) {
-            agent.life().end(ExitCode.REFUSED,
-                    "no node accepted the join within " + PATIENCE_WITHOUT_AGENT.toSeconds() + " s: " + why);
+            agent.life()
+                    .end(
+                            ExitCode.REFUSED,
+                            "no node accepted the join within " + PATIENCE_WITHOUT_AGENT.toSeconds() + " s: " + why);
         } else {
             agent.life().lane().pause(pause);
         }

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
 import java.util.Optional;
+
 /** Lets one call be under way at a time, with pauses in between. */
 public final class Lane {
     private final Agenda agenda;

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import java.time.Duration;
 import java.util.Optional;
-import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 
 /**
  * Ends the membership of an incarnation, or of an instance whose join may have been accepted. It asks one node after
@@ -50,7 +50,11 @@ public final class Leaving implements Life.Stage {
     }
 
     private static Request request(AgentState agent, Kind kind) {
-        return new Request(kind, agent.now(), agent.commands().result(), agent.parts.unique().toString());
+        return new Request(
+                kind,
+                agent.now(),
+                agent.commands().result(),
+                agent.parts.unique().toString());
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.groupmembership.sidecar.rules;
 
-import java.time.Duration;
-import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.api.JoinResponse;
-import java.util.Optional;
-import java.util.OptionalLong;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.rules.Unreached.Heard;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The life of a member, as long as the agent runs:
@@ -166,8 +166,10 @@ public final class Life {
         long given = membership.incarnation();
         boolean known = following.isPresent() && given == held;
         if (!known && given <= held) {
-            end(ExitCode.REFUSED, "a node gave incarnation " + given + ", but " + held
-                    + " was used before: this is another cluster, so restart the agent");
+            end(
+                    ExitCode.REFUSED,
+                    "a node gave incarnation " + given + ", but " + held
+                            + " was used before: this is another cluster, so restart the agent");
             return;
         }
         if (!known) {
@@ -258,8 +260,8 @@ public final class Life {
         if (following.isPresent() && !nodesCanTell) {
             joinAsNewInstance();
         } else if (following.isPresent() && nowNanos - nextLookNanos >= 0) {
-            nextLookNanos =
-                    nowNanos + Math.clamp((nowNanos - startedNanos) / 10, SOONEST_LOOK.toNanos(), LATEST_LOOK.toNanos());
+            nextLookNanos = nowNanos
+                    + Math.clamp((nowNanos - startedNanos) / 10, SOONEST_LOOK.toNanos(), LATEST_LOOK.toNanos());
             links.repeat(joining.again().request());
         }
     }
@@ -358,8 +360,10 @@ public final class Life {
     }
 
     private void takenAway(String why) {
-        end(ExitCode.TAKEN_AWAY, "the membership of " + agent.settings.group() + "/" + agent.settings.memberId()
-                + " incarnation " + agent.now().incarnation() + " is over: " + why);
+        end(
+                ExitCode.TAKEN_AWAY,
+                "the membership of " + agent.settings.group() + "/" + agent.settings.memberId() + " incarnation "
+                        + agent.now().incarnation() + " is over: " + why);
     }
 
     /** Ends without a goodbye. */

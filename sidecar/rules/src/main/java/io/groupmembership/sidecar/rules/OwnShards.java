@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.lease.Ownership;
-import java.time.Duration;
+import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.ShardList;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.protocol.lease.Candidacy.Goodbye;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. Once the
@@ -20,14 +21,18 @@ public final class OwnShards {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
     private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
 
+    /** @param failures empty if the nodes know them, or can't store them */
+    public record Report(int capacity, List<Grant> released, Optional<List<ShardFailure>> failures) {}
+
     private final AgentState agent;
     private final Lane lane;
     private final Backoff backoff;
-    private final Repeated<Ownership.Report> reports;
+    private final Repeated<Report> reports;
     private Ownership ownership = new Ownership(0);
     private boolean wasAsked;
     private Runnable whenFirstAsked = () -> {};
     private boolean lacksShards;
+    private List<ShardFailure> failures = List.of();
 
     /** Requests whose client is still connected. */
     private final Set<Poll> open = new HashSet<>();
@@ -78,13 +83,26 @@ public final class OwnShards {
         }
     }
 
-    public Repeated<Ownership.Report> reports() {
+    public Repeated<Report> reports() {
         return reports;
     }
 
-    private Optional<Ownership.Report> report() {
+    void fail(List<ShardFailure> latest) {
+        if (!latest.equals(failures)) {
+            failures = latest;
+            agent.agenda.changed();
+        }
+    }
+
+    private Optional<Report> report() {
         agent.agenda.askAgainIn(ownership.nanosUntilDue(agent.agenda.now()));
-        return ownership.report(agent.agenda.now());
+        ShardList list = ownership.list();
+        Optional<List<ShardFailure>> news = Optional.of(failures)
+                .filter(own -> list.capacity() > 0 && list.failures() != null && !own.equals(list.failures()));
+        return ownership
+                .report(agent.agenda.now())
+                .map(report -> new Report(report.capacity(), report.released(), news))
+                .or(() -> news.map(_ -> new Report(list.capacity(), List.of(), news)));
     }
 
     /** Of the stream of lists. */
@@ -174,7 +192,9 @@ public final class OwnShards {
             if (asked == null) {
                 return isOver ? Optional.of(new Ownership.Answer(0, 0, List.of(), nowNanos)) : Optional.empty();
             }
-            boolean promises = asked.equals(ownership) && !disconnected && !agent.candidacy().isVoid();
+            boolean promises = asked.equals(ownership)
+                    && !disconnected
+                    && !agent.candidacy().isVoid();
             long endsNanos = promises ? agent.leaseEnd().orElse(nowNanos) : nowNanos;
             if (!isOver && asked.equals(ownership) && !asked.hasNews(reader, after, endsNanos, nowNanos)) {
                 return Optional.empty();

@@ -1,20 +1,21 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.lease.Ownership;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.Order;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Order;
+
 /**
- * Runs the command once for each shard of the member. One that ends by itself starts again after a pause, which doubles
- * while it keeps ending early.
+ * Runs the command once for each shard of the member. One that ends by itself starts again, as {@link FailingShards}
+ * decides.
  *
  * <p>If the lease is not renewed in time, all commands are stopped, and start again once it is. A shard is released only
  * when none of its processes is left. SIGTERM and SIGINT stop the commands, and end the agent; other signals go to the
@@ -23,19 +24,15 @@ import java.util.Set;
 public final class PerShard extends Commands {
     public static final int MAX_SHARDS = 256;
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-
-    private record Pause(Duration time, long endNanos) {}
-
     /** The grants that may still have a process. */
     private final Map<Run, Grant> grants = new HashMap<>();
 
-    private final Map<Grant, Pause> pauses = new HashMap<>();
+    private final FailingShards failing;
     private Set<Grant> wanted = Set.of();
 
     PerShard(AgentState agent) {
         super(agent);
+        failing = new FailingShards(agent);
     }
 
     @Override
@@ -45,29 +42,33 @@ public final class PerShard extends Commands {
         }
         guardLease();
         Self self = agent.now();
-        boolean takes = endRequest.isEmpty() && self.leaseEndsNanos() != null && !agent.candidacy().isVoid();
+        boolean takes = endRequest.isEmpty()
+                && self.leaseEndsNanos() != null
+                && !agent.candidacy().isVoid();
         Optional<Ownership.Answer> answer = takes
                 ? Optional.of(agent.shards().supervise(MAX_SHARDS, Set.copyOf(grants.values())))
                 : Optional.empty();
         wanted = Set.copyOf(answer.map(Ownership.Answer::shards).orElse(List.of()));
-        pauses.keySet().retainAll(wanted);
         boolean isPlanned = takes || endRequest.equals(OptionalInt.of(ExitCode.LEFT));
         for (Run run : runs) {
+            Grant grant = Objects.requireNonNull(grants.get(run));
+            failing.runs(grant.shard(), run.startedNanos);
             if (run.incarnation == self.incarnation()) {
                 agent.leaseEnd().ifPresent(run::extend);
             }
-            if (run.isOver() || !wanted.contains(grants.get(run))) {
+            if (run.isOver() || !wanted.contains(grant)) {
                 run.stop(isPlanned && !run.isOver() ? agent.settings.stop().grace() : Duration.ZERO);
             }
         }
+        answer.filter(told -> told.count() > 0).ifPresent(told -> agent.shards()
+                .fail(failing.follow(wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));
         return answer.filter(_ -> hasTimeToRun()).flatMap(this::startOne);
     }
 
     private Optional<Order> startOne(Ownership.Answer answer) {
         Set<Integer> running = grants.values().stream().map(Grant::shard).collect(Collectors.toSet());
         for (Grant grant : answer.shards()) {
-            Pause pause = pauses.get(grant);
-            if (!running.contains(grant.shard()) && (pause == null || agent.agenda.hasReached(pause.endNanos))) {
+            if (!running.contains(grant.shard()) && failing.mayStart(grant.shard())) {
                 Run run = new Run(
                         agent,
                         "shard " + grant.shard() + " token " + grant.token(),
@@ -97,11 +98,7 @@ public final class PerShard extends Commands {
         if (failed) {
             endRequest = OptionalInt.of(ExitCode.REFUSED);
         } else if (run.hasExitedByItself() && wanted.contains(grant)) {
-            Pause before = pauses.get(grant);
-            Duration time = before == null || agent.agenda.since(run.startedNanos).compareTo(LONGEST_PAUSE) > 0
-                    ? SHORTEST_PAUSE
-                    : Duration.ofSeconds(Math.min(2 * before.time.toSeconds(), LONGEST_PAUSE.toSeconds()));
-            pauses.put(grant, new Pause(time, agent.agenda.after(time)));
+            Duration time = failing.ended(grant.shard(), end.exitCode());
             agent.remarks.say("the command of shard " + grant.shard() + " has exited with " + end.exitCode()
                     + ": starting it again in " + time.toSeconds() + " s");
         }

@@ -1,16 +1,17 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.lease.Candidacy;
-import java.time.Duration;
-import java.util.HashMap;
 import io.groupmembership.protocol.lease.Lending;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.OptionalLong;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
 /** Tells the readers of the local API about the member, and keeps track of what they were told. */
 public final class Readers {
     /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
@@ -27,7 +28,12 @@ public final class Readers {
         /** What makes an event: a change of anything else, such as the view, waits for the next one. */
         private List<?> news() {
             return List.of(
-                    self.state(), self.token(), self.leads(), Optional.ofNullable(self.leaseEndsNanos()), receipt, stopTime);
+                    self.state(),
+                    self.token(),
+                    self.leads(),
+                    Optional.ofNullable(self.leaseEndsNanos()),
+                    receipt,
+                    stopTime);
         }
     }
 
@@ -128,7 +134,8 @@ public final class Readers {
          * @param isLauncher whether to hold the lead while the reader's command uses its grace time
          */
         public Optional<Answer> news(boolean isLauncher) {
-            Optional<Answer> news = answer(isLauncher).filter(answer -> !answer.news().equals(told));
+            Optional<Answer> news =
+                    answer(isLauncher).filter(answer -> !answer.news().equals(told));
             news.ifPresent(answer -> told = answer.news());
             return news;
         }
@@ -139,7 +146,8 @@ public final class Readers {
             }
             StopTime time = agent.application().stopTime();
             if (withholds(startedNanos)) {
-                return Optional.of(new Answer(agent.now().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
+                return Optional.of(
+                        new Answer(agent.now().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
             }
             Self self = agent.now();
             if (self.leads()) {

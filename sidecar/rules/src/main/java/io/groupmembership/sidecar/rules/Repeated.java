@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.rules;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+
 /** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
 public final class Repeated<T> {
     /** A request of one incarnation. */

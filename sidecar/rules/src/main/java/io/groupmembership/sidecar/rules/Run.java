@@ -1,15 +1,16 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.protocol.lease.StopTime;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import io.groupmembership.protocol.lease.StopTime;
+import org.jspecify.annotations.Nullable;
+
 /** One run of the command. It keeps its launcher's deadlines up to date, as {@link CommandDeadline} decides. */
 public final class Run {
     /** The exit code of a process that SIGKILL has ended. */

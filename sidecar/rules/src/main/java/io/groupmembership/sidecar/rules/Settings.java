@@ -1,9 +1,10 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.Candidacy;
 import java.time.Duration;
-import io.groupmembership.protocol.HeartbeatMode;
 import java.util.Optional;
+
 /** The options that the rules depend on. */
 public interface Settings {
     /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
@@ -37,6 +38,9 @@ public interface Settings {
 
     /** The stop time, if the command runs once for each shard. */
     Optional<Duration> perShard();
+
+    /** Whether other members should take the shards whose commands keep failing. */
+    boolean movesFailing();
 
     StopMethod stop();
 

@@ -2,11 +2,12 @@ package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
+
 /**
  * Runs the command only while the member leads.
  *
@@ -72,8 +73,10 @@ public final class WhileLeader extends Commands {
         } else if (options.orSkip && agent.application().wasPassedOver()) {
             finish(ExitCode.SKIPPED, "skipping the command, because another member leads");
         } else if (options.orSkip && agent.agenda.hasReached(leadLimitNanos)) {
-            finish(ExitCode.REFUSED, "the command has not run: the nodes have not confirmed "
-                    + agent.settings.memberName() + " within " + LEAD_LIMIT.toSeconds() + " s");
+            finish(
+                    ExitCode.REFUSED,
+                    "the command has not run: the nodes have not confirmed " + agent.settings.memberName() + " within "
+                            + LEAD_LIMIT.toSeconds() + " s");
         } else {
             return false;
         }
@@ -89,7 +92,11 @@ public final class WhileLeader extends Commands {
         Readers.Reader reader = agent.readers().open(READER, OptionalLong.empty());
         // this answer is the run's first promise
         Self lead = reader.answer().orElseThrow().self();
-        Run run = new Run(agent, "token " + lead.token(), lead.incarnation(), agent.leaseEnd().orElseThrow());
+        Run run = new Run(
+                agent,
+                "token " + lead.token(),
+                lead.incarnation(),
+                agent.leaseEnd().orElseThrow());
         term = new Term(run, reader, lead.token());
         return start(run, Map.of("GM_FENCING_TOKEN", Long.toString(lead.token())));
     }

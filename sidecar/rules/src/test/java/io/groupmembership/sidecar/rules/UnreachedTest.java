@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.sidecar.rules.Unreached.Heard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.api.JoinResponse.Lease;
+import io.groupmembership.sidecar.rules.Unreached.Heard;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;

@@ -1,0 +1,12 @@
+package io.groupmembership.protocol.api;
+
+/**
+ * A shard whose command keeps failing on a member.
+ *
+ * @param exitCode of the last run
+ * @param avoided whether the member asks that others take the shard. It stays listed for a while after it has moved
+ */
+public record ShardFailure(int shard, int exitCode, boolean avoided) {
+    /** For each member. */
+    public static final int MAX = 256;
+}

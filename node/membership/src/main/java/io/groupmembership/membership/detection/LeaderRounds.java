@@ -1,0 +1,88 @@
+package io.groupmembership.membership.detection;
+
+import java.util.function.BooleanSupplier;
+import io.groupmembership.membership.Command;
+import java.util.function.Function;
+import io.groupmembership.membership.GroupKey;
+import java.util.List;
+import java.util.Map;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.membership.peers.PeerMessage;
+import java.util.Set;
+/**
+ * What the Raft leader proposes about nodes and members, during one term. It has one round of each kind under way at a
+ * time, so that a slow log does not get the same members twice. Also, Ratis checks whether its leader still has a
+ * majority only while nothing new is added to the log.
+ *
+ * <p>Not thread-safe.
+ */
+public final class LeaderRounds {
+    /** The replicated log. Each proposal returns how to tell that it is committed or has failed. */
+    public interface Log {
+        <T> T read(Function<MembershipState, T> reader);
+
+        /** For this term only: the leader's findings are not passed on to the next leader. */
+        BooleanSupplier proposeAboutNodes(List<Command> commands);
+
+        /** Likewise, about members with three seats. */
+        BooleanSupplier proposeAboutSeats(List<Command> commands);
+
+        /** If a removal is lost, its members are suspected again. */
+        BooleanSupplier remove(List<Command.Target> targets);
+    }
+
+    private final Log log;
+    private final NodeLiveness roll;
+    private final RemovalBatcher cut;
+    private final SeatVotes votes;
+    private BooleanSupplier nodesDone = () -> true;
+    private BooleanSupplier seatsDone = () -> true;
+    private BooleanSupplier removalsDone = () -> true;
+
+    public LeaderRounds(Log log, NodeLiveness roll, RemovalBatcher cut, SeatVotes votes) {
+        this.log = log;
+        this.roll = roll;
+        this.cut = cut;
+        this.votes = votes;
+    }
+
+    public void heard(Command.Beat beat, Map<GroupKey, Integer> missing, Set<String> configuredNodes, long nowNanos) {
+        roll.heard(beat, configuredNodes, nowNanos);
+        cut.missing(beat.nodeId(), missing, nowNanos);
+    }
+
+    public void suspected(Command.Target target, long nowNanos) {
+        cut.suspected(target, nowNanos);
+    }
+
+    public void voted(PeerMessage.SeatReport report, long nowNanos) {
+        votes.heard(report, nowNanos);
+    }
+
+    /** Call this after votes, in each turn, and when the last round about seats is done. */
+    public void countVotes(boolean mayPropose, long nowNanos) {
+        votes.turned(nowNanos);
+        if (mayPropose && seatsDone.getAsBoolean()) {
+            List<Command> due = log.read(state -> votes.due(state, nowNanos));
+            if (!due.isEmpty()) {
+                seatsDone = log.proposeAboutSeats(due);
+            }
+        }
+    }
+
+    /** Returns false if the last turn's proposals are still under way. */
+    public boolean turn(long commitIndex, long nowNanos) {
+        if (!nodesDone.getAsBoolean()) {
+            return false;
+        }
+        nodesDone = log.proposeAboutNodes(roll.turn(
+                commitIndex,
+                log.read(MembershipState::nodes),
+                () -> log.read(MembershipState::longestLeaseMillis),
+                nowNanos));
+        if (removalsDone.getAsBoolean()) {
+            removalsDone = log.remove(log.read(state -> cut.due(state, nowNanos)));
+        }
+        return true;
+    }
+}
