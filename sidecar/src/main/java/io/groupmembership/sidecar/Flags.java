@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar;
 
 import java.util.Optional;
+
 /** The agent's options. The help declares each of them, with its value and its environment variable. */
 final class Flags {
     static final String HELP = """
@@ -131,7 +132,9 @@ final class Flags {
             return Optional.empty();
         }
         String line = HELP.substring(start, HELP.indexOf('\n', start));
-        String variable = line.startsWith("GM_", VARIABLE_COLUMN) ? line.substring(VARIABLE_COLUMN).split(" ", 2)[0] : "";
+        String variable = line.startsWith("GM_", VARIABLE_COLUMN)
+                ? line.substring(VARIABLE_COLUMN).split(" ", 2)[0]
+                : "";
         return Optional.of(new Flag(line.charAt(name.length() + 3) != ' ', variable));
     }
 

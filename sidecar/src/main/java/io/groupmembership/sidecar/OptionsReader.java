@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +87,8 @@ final class OptionsReader {
             boolean joined = argument.startsWith("--") && equals > 0;
             String flag = joined ? argument.substring(0, equals) : argument;
             Flags.Flag declared = Flags.named(flag)
-                    .orElseThrow(() -> new UsageException(printable(argument) + ": no such option, see gm join --help"));
+                    .orElseThrow(
+                            () -> new UsageException(printable(argument) + ": no such option, see gm join --help"));
             if (!joined && !declared.takesValue()) {
                 given.put(flag, "true");
                 continue;

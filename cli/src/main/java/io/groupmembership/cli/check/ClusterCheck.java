@@ -1,7 +1,5 @@
 package io.groupmembership.cli.check;
 
-import io.groupmembership.protocol.api.ShardTable;
-import io.groupmembership.cli.show.Table;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
@@ -9,10 +7,12 @@ import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.api.ShardTable;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,11 +106,13 @@ final class ClusterCheck {
     }
 
     private void shards(Groups.Group group) {
-        ShardTable.ShardProblem problem = group.shards() == null ? null : group.shards().problem();
+        ShardTable.ShardProblem problem =
+                group.shards() == null ? null : group.shards().problem();
         // the others pass by themselves
         if (problem != null && !Set.of("Assigning", "Resizing").contains(problem.reason())) {
             findings.add(Finding.warning(
-                    "the shards of " + group.namespace() + "/" + group.group() + ": " + Table.printable(problem.detail()),
+                    "the shards of " + group.namespace() + "/" + group.group() + ": "
+                            + Table.printable(problem.detail()),
                     "see gm shards " + group.group() + " --namespace " + group.namespace()));
         }
     }

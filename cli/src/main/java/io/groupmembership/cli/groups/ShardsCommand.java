@@ -1,7 +1,5 @@
 package io.groupmembership.cli.groups;
 
-import java.util.Arrays;
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
@@ -17,9 +15,11 @@ import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.ShardHash;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -177,13 +177,16 @@ public final class ShardsCommand implements Callable<Integer> {
         if (!owners.isEmpty()) {
             boolean fails = owners.stream().anyMatch(owner -> owner.failures() != null);
             int columns = fails ? 5 : 4;
-            Table rows = new Table(Arrays.copyOf(new String[] {"MEMBER", "ADDRESS", "COUNT", "SHARDS", "FAILED HERE"}, columns));
+            Table rows = new Table(
+                    Arrays.copyOf(new String[] {"MEMBER", "ADDRESS", "COUNT", "SHARDS", "FAILED HERE"}, columns));
             for (ShardTable.ShardOwner owner : owners) {
                 List<Integer> failed = Objects.requireNonNullElse(owner.failures(), List.<ShardFailure>of()).stream()
                         .map(ShardFailure::shard)
                         .sorted()
                         .toList();
-                Object[] cells = {owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards()), ranges(failed)};
+                Object[] cells = {
+                    owner.memberId(), owner.address(), owner.shards().size(), ranges(owner.shards()), ranges(failed)
+                };
                 rows.row(Arrays.copyOf(cells, columns));
             }
             rows.print(invocation.out());

@@ -64,12 +64,19 @@ final class LauncherTest {
     void aRepositoryAJdkAndMaven() throws IOException {
         home = Files.createDirectories(directory.resolve("repository"));
         Files.createDirectories(home.resolve("deploy/scripts"));
-        for (String script :
-                List.of("gm", "deploy/scripts/gm-run", "deploy/scripts/gm-dev", "deploy/scripts/gm-test", "deploy/scripts/gm-soak", "deploy/scripts/gm-package", "deploy/scripts/gm-install")) {
+        for (String script : List.of(
+                "gm",
+                "deploy/scripts/gm-run",
+                "deploy/scripts/gm-dev",
+                "deploy/scripts/gm-test",
+                "deploy/scripts/gm-soak",
+                "deploy/scripts/gm-package",
+                "deploy/scripts/gm-install")) {
             Files.copy(Path.of("..", script), home.resolve(script));
         }
         Files.writeString(home.resolve("pom.xml"), "<project/>");
-        for (String module : List.of("libs/protocol", "sidecar/rules", "node/membership", "node", "sidecar", "cli", "cli/bench")) {
+        for (String module :
+                List.of("libs/protocol", "sidecar/rules", "node/membership", "node", "sidecar", "cli", "cli/bench")) {
             Files.createDirectories(home.resolve(module).resolve("src/main"));
             Files.writeString(home.resolve(module).resolve("pom.xml"), "<project/>");
         }

@@ -40,6 +40,9 @@ class VariablesTest {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String source = Files.readString(file);
                     find("\"(GM_[A-Z0-9_]*[A-Z0-9])\"", source).forEach(read::add);
+                    if (file.endsWith("Flags.java")) {
+                        find("(GM_[A-Z0-9_]*[A-Z0-9])", source).forEach(read::add);
+                    }
                     if (file.endsWith("NodeSettings.java")) {
                         find("(\\w+)\\(\\);", source)
                                 .map(name ->

@@ -1,10 +1,10 @@
 package io.groupmembership.membership;
 
-import java.util.Optional;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -129,7 +129,12 @@ public sealed interface Command {
      * @param failures replace the member's earlier ones
      */
     record ReportShards(
-            GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released, Optional<List<ShardFailure>> failures)
+            GroupKey group,
+            String memberId,
+            long incarnation,
+            int capacity,
+            List<Grant> released,
+            Optional<List<ShardFailure>> failures)
             implements Command {
         public ReportShards(GroupKey group, String memberId, long incarnation, int capacity, List<Grant> released) {
             this(group, memberId, incarnation, capacity, released, Optional.empty());

@@ -1,11 +1,11 @@
 package io.groupmembership.membership;
 
-import java.util.Optional;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.ShardTable.ShardProblem;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,8 @@ public record ShardSummary(
      * @param capacity 0 if it can't get shards now
      * @param failing those of its failures whose shards it still owns
      */
-    public record Taker(Member member, int capacity, int held, List<ShardFailure> failures, List<ShardFailure> failing) {
+    public record Taker(
+            Member member, int capacity, int held, List<ShardFailure> failures, List<ShardFailure> failing) {
         public Taker(Member member, int capacity, int held) {
             this(member, capacity, held, List.of(), List.of());
         }
@@ -62,14 +63,21 @@ public record ShardSummary(
 
     private Optional<ShardProblem> failing() {
         int others = takers.stream().mapToInt(taker -> taker.failing.size()).sum() - 1;
-        return takers.stream().filter(taker -> !taker.failing.isEmpty()).findFirst().map(taker -> {
-            ShardFailure first = taker.failing.getFirst();
-            return new ShardProblem(
-                    "Failing",
-                    "the command of shard " + first.shard() + " keeps failing on " + taker.member.memberId()
-                            + " with exit code " + first.exitCode()
-                            + (others == 0 ? "" : others == 1 ? ", and so does 1 more" : ", and so do " + others + " more"));
-        });
+        return takers.stream()
+                .filter(taker -> !taker.failing.isEmpty())
+                .findFirst()
+                .map(taker -> {
+                    ShardFailure first = taker.failing.getFirst();
+                    return new ShardProblem(
+                            "Failing",
+                            "the command of shard " + first.shard() + " keeps failing on " + taker.member.memberId()
+                                    + " with exit code " + first.exitCode()
+                                    + (others == 0
+                                            ? ""
+                                            : others == 1
+                                                    ? ", and so does 1 more"
+                                                    : ", and so do " + others + " more"));
+                });
     }
 
     private @Nullable ShardProblem problem(int able, long nowMillis) {

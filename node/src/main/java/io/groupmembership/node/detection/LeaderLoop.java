@@ -1,12 +1,11 @@
 package io.groupmembership.node.detection;
 
-import java.util.function.BooleanSupplier;
-import io.groupmembership.membership.detection.LeaderRounds;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.membership.detection.LeaderRounds;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeReturns;
@@ -30,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -278,9 +278,11 @@ public final class LeaderLoop implements AutoCloseable {
         } else if (leading == null || leading.term() != standing.term()) {
             leading = new LeaderTerm(
                     standing.term(),
-                    new LeaderRounds(new TermLog(standing.term()), new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
-                    new RemovalBatcher(timing),
-                    new SeatVotes(clock.getAsLong())),
+                    new LeaderRounds(
+                            new TermLog(standing.term()),
+                            new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
+                            new RemovalBatcher(timing),
+                            new SeatVotes(clock.getAsLong())),
                     new ReturningMembers(new Returns(), clock.getAsLong()));
         }
     }

@@ -1,14 +1,13 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.sidecar.rules.OwnShards;
-import io.groupmembership.protocol.api.ShardFailure;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.sidecar.rules.OwnShards;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

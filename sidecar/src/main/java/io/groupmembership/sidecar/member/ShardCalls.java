@@ -1,12 +1,11 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.OwnShards;
 import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.ShardJson;
+import io.groupmembership.sidecar.rules.OwnShards;
 import io.groupmembership.sidecar.rules.Repeated;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.protocol.api.ShardFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.TestInfo;
 /** What an agent that leads with token 17 asks of a scripted node. */
 @Tag("slow")
 class LeadTest {
-    private static final String WITH_COMMAND = "with-command";
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final String GIVE_UP = "{\"lead\":false,\"token\":17}";
 
@@ -51,7 +50,7 @@ class LeadTest {
 
     @BeforeEach
     void join(TestInfo test) throws IOException {
-        settings.hasCommand = test.getTags().contains(WITH_COMMAND);
+        settings.hasCommand = test.getDisplayName().contains("TheCommand");
         board = settings.board(BootClock.system(), _ -> {}, said::add);
         node = new FakeNode().onJoinAdmit(17, 3);
         NodeList nodes = new NodeList(List.of(node.address()), new Random(1));
@@ -228,7 +227,6 @@ class LeadTest {
     }
 
     @Test
-    @Tag(WITH_COMMAND)
     void theEndOfTheCommandEndsItsPromises() throws Exception {
         lead(LONG);
         promised(Promises.UNNAMED);
@@ -240,7 +238,6 @@ class LeadTest {
     }
 
     @Test
-    @Tag(WITH_COMMAND)
     void aConnectedReaderKeepsItsPromiseAfterTheCommand() throws Exception {
         lead(LONG);
         promised("other");

@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param failures all of the member's; null to leave them as they are
  */
 public record ShardReport(
-        @Nullable Integer capacity, @Nullable List<@Nullable Released> released, @Nullable List<@Nullable Failed> failures) {
+        @Nullable Integer capacity,
+        @Nullable List<@Nullable Released> released,
+        @Nullable List<@Nullable Failed> failures) {
     public ShardReport(@Nullable Integer capacity, @Nullable List<@Nullable Released> released) {
         this(capacity, released, null);
     }
 
     /** A {@link ShardFailure} that has not been validated. */
-    public record Failed(@Nullable Integer shard, @Nullable Integer exitCode, @Nullable Boolean avoided) {}
+    public record Failed(
+            @Nullable Integer shard,
+            @Nullable Integer exitCode,
+            @Nullable Boolean avoided) {}
 
     /** A shard on which the application no longer works. */
     public record Released(

@@ -42,7 +42,11 @@ public record ShardTable(
      * @param failures null if there are none
      */
     public record ShardOwner(
-            String memberId, long incarnation, String address, List<Integer> shards, @Nullable List<ShardFailure> failures) {
+            String memberId,
+            long incarnation,
+            String address,
+            List<Integer> shards,
+            @Nullable List<ShardFailure> failures) {
         public ShardOwner(String memberId, long incarnation, String address, List<Integer> shards) {
             this(memberId, incarnation, address, shards, null);
         }

@@ -1,8 +1,8 @@
 package io.groupmembership.protocol.lease;
 
-import org.jspecify.annotations.Nullable;
 import io.groupmembership.protocol.api.ShardFailure;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the nodes have on record for one member.
@@ -14,7 +14,12 @@ import java.util.List;
  * @param failures as the member has reported them; null if the cluster's format level is too low for that
  */
 public record ShardList(
-        long position, int count, int capacity, List<Grant> kept, List<Grant> recalled, @Nullable List<ShardFailure> failures) {
+        long position,
+        int count,
+        int capacity,
+        List<Grant> kept,
+        List<Grant> recalled,
+        @Nullable List<ShardFailure> failures) {
     public static final ShardList NONE = new ShardList(-1, 0, 0, List.of(), List.of());
 
     public ShardList(long position, int count, int capacity, List<Grant> kept, List<Grant> recalled) {

@@ -1,14 +1,15 @@
 package io.groupmembership.membership.detection;
 
-import java.util.function.BooleanSupplier;
 import io.groupmembership.membership.Command;
-import java.util.function.Function;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.membership.state.MembershipState;
 import java.util.List;
 import java.util.Map;
-import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.peers.PeerMessage;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
 /**
  * What the Raft leader proposes about nodes and members, during one term. It has one round of each kind under way at a
  * time, so that a slow log does not get the same members twice. Also, Ratis checks whether its leader still has a

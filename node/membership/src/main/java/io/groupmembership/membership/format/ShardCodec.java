@@ -1,10 +1,10 @@
 package io.groupmembership.membership.format;
 
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,11 +48,16 @@ public final class ShardCodec {
 
     public static void writeFailures(WireWriter out, List<ShardFailure> failures) {
         out.putSize(failures.size(), ShardFailure.MAX);
-        failures.forEach(one -> out.putSize(one.shard(), LAST_SHARD).putSize(one.exitCode(), LAST_EXIT_CODE).putBoolean(one.avoided()));
+        failures.forEach(one -> out.putSize(one.shard(), LAST_SHARD)
+                .putSize(one.exitCode(), LAST_EXIT_CODE)
+                .putBoolean(one.avoided()));
     }
 
     public static List<ShardFailure> readFailures(WireReader in) {
-        return readList(in, ShardFailure.MAX, () -> new ShardFailure(in.getSize(LAST_SHARD), in.getSize(LAST_EXIT_CODE), in.getBoolean()));
+        return readList(
+                in,
+                ShardFailure.MAX,
+                () -> new ShardFailure(in.getSize(LAST_SHARD), in.getSize(LAST_EXIT_CODE), in.getBoolean()));
     }
 
     private static <T> List<T> readList(WireReader in, Supplier<T> item) {

@@ -1,24 +1,24 @@
 package io.groupmembership.membership.shards;
 
-import java.util.HashSet;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.groupmembership.protocol.api.ShardFailure;
-import java.util.TreeMap;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.protocol.api.ShardFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
@@ -95,7 +95,8 @@ final class MovePlan {
             loads.put(load.incarnation, load);
             for (ShardFailure failure : taker.failures()) {
                 if (failure.avoided() && failure.shard() < map.summary().count()) {
-                    avoiders.computeIfAbsent(failure.shard(), _ -> new HashSet<>()).add(load);
+                    avoiders.computeIfAbsent(failure.shard(), _ -> new HashSet<>())
+                            .add(load);
                     load.shards++;
                 }
             }
@@ -141,13 +142,16 @@ final class MovePlan {
 
     private void placeAvoided() {
         NavigableSet<Load> open = new TreeSet<>(EMPTIEST);
-        loads.values().stream().filter(load -> !avoiders.isEmpty() && load.hasRoomNow()).forEach(open::add);
+        loads.values().stream()
+                .filter(load -> !avoiders.isEmpty() && load.hasRoomNow())
+                .forEach(open::add);
         avoiders.forEach((shard, unwilling) -> {
             Load taker = takerOf(shard);
             if (taker != null && !unwilling.contains(taker)) {
                 return;
             }
-            Optional<Load> heir = open.stream().filter(load -> !unwilling.contains(load)).findFirst();
+            Optional<Load> heir =
+                    open.stream().filter(load -> !unwilling.contains(load)).findFirst();
             heir.ifPresent(load -> {
                 open.remove(load);
                 load.shards++;
@@ -156,7 +160,9 @@ final class MovePlan {
                 }
             });
             // an owner on which it may fail is better than none
-            heir.or(() -> unwilling.stream().filter(load -> taker == null && load.held < load.capacity).min(EMPTIEST))
+            heir.or(() -> unwilling.stream()
+                            .filter(load -> taker == null && load.held < load.capacity)
+                            .min(EMPTIEST))
                     .ifPresent(load -> load.gotten.add(shard));
         });
     }

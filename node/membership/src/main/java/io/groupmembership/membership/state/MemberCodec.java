@@ -71,7 +71,8 @@ public final class MemberCodec {
             });
             if (state.level().includes(FormatLevel.SHARDS)) {
                 out.putBoolean(group.shards() != null);
-                Optional.ofNullable(group.shards()).ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.SEAT_MOVES)));
+                Optional.ofNullable(group.shards())
+                        .ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.SEAT_MOVES)));
             }
         }
     }

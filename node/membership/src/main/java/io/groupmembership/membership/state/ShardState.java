@@ -1,13 +1,13 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.format.ShardCodec;
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.format.ShardCodec;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
 import java.util.ArrayList;
@@ -211,8 +211,14 @@ final class ShardState {
         List<ShardSummary.Taker> all = new ArrayList<>(takers.size());
         takers.forEach((incarnation, taker) -> {
             Member member = group.members().byIncarnation(incarnation).orElseThrow();
-            all.add(new ShardSummary.Taker(member, member.mayGetShards() ? taker.capacity : 0, taker.held, taker.failures,
-                    taker.failures.stream().filter(one -> one.shard() < count() && owners[one.shard()] == incarnation).toList()));
+            all.add(new ShardSummary.Taker(
+                    member,
+                    member.mayGetShards() ? taker.capacity : 0,
+                    taker.held,
+                    taker.failures,
+                    taker.failures.stream()
+                            .filter(one -> one.shard() < count() && owners[one.shard()] == incarnation)
+                            .toList()));
         });
         return new ShardSummary(
                 count(),

@@ -1,7 +1,5 @@
 package io.groupmembership.membership.shards;
 
-import java.util.stream.IntStream;
-import io.groupmembership.protocol.api.ShardFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command.Move;
@@ -10,7 +8,9 @@ import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.ShardSummary.Taker;
 import io.groupmembership.membership.state.TestCluster;
+import io.groupmembership.protocol.api.ShardFailure;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShardPlannerTest {
@@ -30,7 +30,9 @@ class ShardPlannerTest {
     }
 
     private static Taker avoiding(long incarnation, int held, int... shards) {
-        List<ShardFailure> failures = IntStream.of(shards).mapToObj(shard -> new ShardFailure(shard, 1, true)).toList();
+        List<ShardFailure> failures = IntStream.of(shards)
+                .mapToObj(shard -> new ShardFailure(shard, 1, true))
+                .toList();
         return new Taker(taker(incarnation, 100, held).member(), 100, held, failures, List.of());
     }
 
@@ -47,7 +49,8 @@ class ShardPlannerTest {
 
     @Test
     void aShardThatAllAvoidStaysOrGetsAnyOwner() {
-        assertThat(plan(new long[] {1, 2}, avoiding(1, 1, 0), avoiding(2, 1, 0))).isEmpty();
+        assertThat(plan(new long[] {1, 2}, avoiding(1, 1, 0), avoiding(2, 1, 0)))
+                .isEmpty();
         assertThat(plan(new long[] {0}, avoiding(1, 0, 0))).containsExactly(new Move(1, List.of(0)));
     }
 

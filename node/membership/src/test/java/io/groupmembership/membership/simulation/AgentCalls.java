@@ -88,7 +88,7 @@ final class AgentCalls {
                             report.incarnation(),
                             report.content().capacity(),
                             report.content().released(),
- report.content().failures().map(simulation.parts::reported)));
+                            report.content().failures().map(simulation.parts::reported)));
         });
     }
 

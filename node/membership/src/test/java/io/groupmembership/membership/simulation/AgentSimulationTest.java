@@ -1,14 +1,14 @@
 package io.groupmembership.membership.simulation;
 
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.groupmembership.protocol.api.ShardFailure;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.api.ShardFailure;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The shipped agent keeps all properties with pods, seats, checks, commands and shards in one group. */
 class AgentSimulationTest {
@@ -26,13 +26,14 @@ class AgentSimulationTest {
     }
 
     static List<ShardMutation> mutations() {
-        return List.of(
-                new ShardMutation("a failure is only shown", "no owner", new Parts() {
-                    @Override
-                    List<ShardFailure> reported(List<ShardFailure> failures) {
-                        return failures.stream().map(one -> new ShardFailure(one.shard(), 1, false)).toList();
-                    }
-                }));
+        return List.of(new ShardMutation("a failure is only shown", "no owner", new Parts() {
+            @Override
+            List<ShardFailure> reported(List<ShardFailure> failures) {
+                return failures.stream()
+                        .map(one -> new ShardFailure(one.shard(), 1, false))
+                        .toList();
+            }
+        }));
     }
 
     @ParameterizedTest

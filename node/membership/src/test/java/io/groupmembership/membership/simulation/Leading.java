@@ -1,26 +1,24 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import io.groupmembership.membership.detection.LeaderRounds;
-import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
-import io.groupmembership.membership.detection.NodeLiveness;
+import io.groupmembership.membership.detection.LeaderRounds;
 import io.groupmembership.membership.detection.RemovalBatcher;
-import io.groupmembership.membership.detection.SeatVotes;
 import io.groupmembership.membership.format.RemoveCommands;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.membership.state.MembershipState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What a node does while it leads, or believes that it does: it forgets all of it when it stops leading. */
@@ -108,15 +106,18 @@ final class Leading implements LeaderRounds.Log {
 
     @Override
     public BooleanSupplier proposeAboutSeats(List<Command> commands) {
-        return all(commands, (command, done) -> simulation.raft.proposeAsLeader(node, command, () -> {
-            done.run();
-            simulation.world.timer(node, 0, node::countVotes);
-        }));
+        return all(
+                commands,
+                (command, done) -> simulation.raft.proposeAsLeader(node, command, () -> {
+                    done.run();
+                    simulation.world.timer(node, 0, node::countVotes);
+                }));
     }
 
     @Override
     public BooleanSupplier remove(List<Command.Target> targets) {
-        return all(RemoveCommands.of(targets), (command, done) -> simulation.raft.propose(node, command, _ -> done.run()));
+        return all(
+                RemoveCommands.of(targets), (command, done) -> simulation.raft.propose(node, command, _ -> done.run()));
     }
 
     /** A proposal that gets no answer fails after a time limit. */

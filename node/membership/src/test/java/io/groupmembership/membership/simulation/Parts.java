@@ -1,7 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.List;
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
@@ -14,6 +12,7 @@ import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.membership.state.SimulatedState;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Drift;
@@ -27,6 +26,7 @@ import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Settings;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;

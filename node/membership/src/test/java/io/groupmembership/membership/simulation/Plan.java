@@ -193,7 +193,8 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             faults.add(new Fault(Fault.Kind.BREAK_MACHINE, random.nextLong(50_000, FAULTS_MILLIS), random.nextLong()));
         }
         // the shortest intervals cost ten times the events, and add nothing here
-        GroupPolicy policy = usual.hasCurrentAgents() ? SEAT_POLICIES.get(random.nextInt(4) == 0 ? 0 : 3) : usual.policy;
+        GroupPolicy policy =
+                usual.hasCurrentAgents() ? SEAT_POLICIES.get(random.nextInt(4) == 0 ? 0 : 3) : usual.policy;
         return new Plan(seed, usual.nodes, usual.clocksDrift, policy, usual.ending, List.copyOf(faults));
     }
 

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.simulation.Fault.Kind;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Self;

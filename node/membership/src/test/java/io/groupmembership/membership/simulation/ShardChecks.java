@@ -132,7 +132,8 @@ final class ShardChecks {
                     + " are being worked on");
         }
         // a shard also counts for a member that avoids it
-        if (most - leastWithRoom > 1 && summary.takers().stream().allMatch(taker -> taker.failures().isEmpty())) {
+        if (most - leastWithRoom > 1
+                && summary.takers().stream().allMatch(taker -> taker.failures().isEmpty())) {
             return Optional.of("balance: members of " + group.name() + " have " + leastWithRoom + " to " + most);
         }
         return Optional.empty();
@@ -140,7 +141,7 @@ final class ShardChecks {
 
     private static boolean takes(Agent agent, MembershipState state) {
         return agent.hasValidLease()
- && !agent.isBroken
+                && !agent.isBroken
                 && agent.workers.stream().anyMatch(worker -> worker.alive)
                 && agent.memberIn(state)
                         .map(Member::eligibility)

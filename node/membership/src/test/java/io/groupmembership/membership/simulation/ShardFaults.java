@@ -1,7 +1,7 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;

@@ -1,7 +1,5 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.protocol.api.ShardFailure;
-import io.groupmembership.membership.StateSize;
 import static io.groupmembership.membership.state.TestCluster.ORDERS;
 import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,8 +11,10 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
@@ -111,10 +111,14 @@ class ShardsTest {
         cluster.apply(new Command.ReportShards(PAYMENTS, "m1", incarnation, 2, List.of(), Optional.of(failures)));
         report("m1", 2, List.of());
 
-        assertThat(TestCluster.restore(cluster.snapshot()).shardsOf(PAYMENTS, "m1", incarnation).orElseThrow().failures())
+        assertThat(TestCluster.restore(cluster.snapshot())
+                        .shardsOf(PAYMENTS, "m1", incarnation)
+                        .orElseThrow()
+                        .failures())
                 .isEqualTo(failures);
         assertThat(table().problem())
-                .isEqualTo(new ShardTable.ShardProblem("Failing", "the command of shard 1 keeps failing on m1 with exit code 255"));
+                .isEqualTo(new ShardTable.ShardProblem(
+                        "Failing", "the command of shard 1 keeps failing on m1 with exit code 255"));
         assertThat(new StateMeter(cluster.state(), 3).size()).isNotEqualTo(before);
         leave();
         join();

@@ -1,11 +1,7 @@
 package io.groupmembership.node.api.groups;
 
-import io.groupmembership.membership.FormatLevel;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
@@ -21,6 +17,7 @@ import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardReport;
 import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
@@ -38,8 +35,11 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -193,7 +193,12 @@ public class ShardsResource {
                             http,
                             capacity == asked.capacity() || !asked.released().isEmpty());
                     return new Command.ReportShards(
-                            asked.group(), asked.memberId(), asked.incarnation(), capacity, asked.released(), asked.failures());
+                            asked.group(),
+                            asked.memberId(),
+                            asked.incarnation(),
+                            capacity,
+                            asked.released(),
+                            asked.failures());
                 });
     }
 

@@ -198,7 +198,13 @@ final class FieldDescriptions {
                             "problem", "why shards have no owner, don't move, or fail; absent if all is well",
                             "owners", "a hint: they may have changed by the time a request arrives")),
             Map.entry("ShardProblem", Map.of("reason", "NoTakers, AtCapacity, Stuck, Resizing, Failing or Assigning")),
-            Map.entry("ShardReport", Map.of("capacity", "how many shards the member takes at most", "failures", "replace the member's earlier ones; ignored below format level 8")),
+            Map.entry(
+                    "ShardReport",
+                    Map.of(
+                            "capacity",
+                            "how many shards the member takes at most",
+                            "failures",
+                            "replace the member's earlier ones; ignored below format level 8")),
             Map.entry("ShardFailure", Map.of("avoided", "whether the member asks that others take the shard")),
             Map.entry(
                     "SilentMembers",

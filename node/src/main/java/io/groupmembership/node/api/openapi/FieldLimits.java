@@ -1,11 +1,11 @@
 package io.groupmembership.node.api.openapi;
 
-import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.node.api.members.EvidenceValidation;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
+import io.groupmembership.protocol.api.ShardFailure;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class FieldLimits {
                         "ShardSettings",
                         "ShardReport",
                         "Released",
-"Failed")
+                        "Failed")
                 .forEach(name -> in(schemas, name)
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));

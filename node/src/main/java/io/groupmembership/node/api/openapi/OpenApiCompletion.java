@@ -81,8 +81,12 @@ public final class OpenApiCompletion implements OASFilter {
     /** They have the body and the responses of the plain write, whose name theirs begins with. */
     private static void completeFencedWrites(OpenAPI api) {
         Map<String, Operation> byId = new TreeMap<>();
-        api.getPaths().getPathItems().values().forEach(item ->
-                item.getOperations().values().forEach(operation -> byId.put(operation.getOperationId(), operation)));
+        api.getPaths()
+                .getPathItems()
+                .values()
+                .forEach(item -> item.getOperations()
+                        .values()
+                        .forEach(operation -> byId.put(operation.getOperationId(), operation)));
         byId.forEach((id, fenced) -> {
             Operation plain = byId.get(id.replaceFirst("If(Leader|Owner)$", ""));
             if (plain != null && !id.equals(plain.getOperationId())) {

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft.commit;
 
-import java.util.List;
 import io.groupmembership.membership.Command;
 import io.groupmembership.protocol.Limits;
+import java.util.List;
 
 /** Estimates the size of a command in a log entry, too high rather than too low. */
 final class CommandSize {
@@ -26,7 +26,10 @@ final class CommandSize {
                         + move.moves().stream()
                                 .mapToInt(one -> 12 + 3 * one.shards().size())
                                 .sum();
-            case Command.ReportShards report -> 416 + 12 * report.released().size() + 6 * report.failures().map(List::size).orElse(0);
+            case Command.ReportShards report ->
+                416
+                        + 12 * report.released().size()
+                        + 6 * report.failures().map(List::size).orElse(0);
             case Command.Leave leave ->
                 64 + leave.memberId().length() + 24 * leave.evidence().items();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();

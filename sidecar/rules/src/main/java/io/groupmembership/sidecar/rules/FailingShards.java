@@ -1,12 +1,13 @@
 package io.groupmembership.sidecar.rules;
 
-import java.util.Comparator;
+import io.groupmembership.protocol.api.ShardFailure;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.groupmembership.protocol.api.ShardFailure;
 import java.util.TreeMap;
+
 /**
  * Keeps track of the shards whose commands end early. The pause before the next start doubles each time. After three
  * such ends in a row, a shard is failing, until a run has lasted.

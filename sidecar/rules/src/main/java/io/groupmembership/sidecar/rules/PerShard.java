@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Order;
 
 /**
  * Runs the command once for each shard of the member. One that ends by itself starts again, as {@link FailingShards}
@@ -60,8 +59,10 @@ public final class PerShard extends Commands {
                 run.stop(isPlanned && !run.isOver() ? agent.settings.stop().grace() : Duration.ZERO);
             }
         }
-        answer.filter(told -> told.count() > 0).ifPresent(told -> agent.shards()
-                .fail(failing.follow(wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));
+        answer.filter(told -> told.count() > 0)
+                .ifPresent(told -> agent.shards()
+                        .fail(failing.follow(
+                                wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));
         return answer.filter(_ -> hasTimeToRun()).flatMap(this::startOne);
     }
 

@@ -1,21 +1,22 @@
 package io.groupmembership.e2e.processes;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.attribute.BasicFileAttributes;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** ShellCheck has no warning about any script. Those that are only sourced are checked as a part of their users. */
 class ScriptsIT {
@@ -24,11 +25,14 @@ class ScriptsIT {
     @Test
     void noScriptHasAWarning(@TempDir Path directory) throws Exception {
         Path root = Objects.requireNonNull(Home.gm().getParent());
-        List<String> command = new ArrayList<>(List.of("shellcheck", "--check-sourced", "--severity=warning", "--format=gcc"));
+        List<String> command =
+                new ArrayList<>(List.of("shellcheck", "--check-sourced", "--severity=warning", "--format=gcc"));
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path one, BasicFileAttributes attributes) {
-                return !one.equals(root) && Set.of("target", ".git", ".gm").contains(one.getFileName().toString())
+                return !one.equals(root)
+                                && Set.of("target", ".git", ".gm")
+                                        .contains(one.getFileName().toString())
                         ? FileVisitResult.SKIP_SUBTREE
                         : FileVisitResult.CONTINUE;
             }

@@ -282,14 +282,20 @@ class ShardsIT {
     @Test
     void aShardThatKeepsFailingIsNamedAndMovesOnRequest() throws Exception {
         Group group = group("failing", 2);
-        agents.put("bad", AgentProcess.join(directory, cluster.urls(), "failing", "bad", "--per-shard", "--", "sh", "-c", "exit 7"));
+        agents.put(
+                "bad",
+                AgentProcess.join(
+                        directory, cluster.urls(), "failing", "bad", "--per-shard", "--", "sh", "-c", "exit 7"));
         String named = "the command of shard 0 keeps failing on bad with exit code 7, and so does 1 more";
         await().atMost(Nodes.LIMIT).until(() -> gm("shards", "failing").out(), out -> out.contains(named));
         assertThat(gm("check").out()).contains("the shards of default/failing: " + named);
         agent("bad").terminate();
         assertThat(agent("bad").exitStatus()).isZero();
 
-        agents.put("bad", AgentProcess.join(directory, cluster.urls(), "failing", "bad", "--per-shard", "--move-failing", "--", "false"));
+        agents.put(
+                "bad",
+                AgentProcess.join(
+                        directory, cluster.urls(), "failing", "bad", "--per-shard", "--move-failing", "--", "false"));
         await().atMost(Nodes.LIMIT).until(() -> gm("shards", "failing").out(), out -> out.contains("keeps failing"));
         awaitCommands(commands(group, "good"), "good", 2);
 
