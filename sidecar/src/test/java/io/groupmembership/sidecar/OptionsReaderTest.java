@@ -108,6 +108,7 @@ class OptionsReaderTest {
                         false,
                         java.util.Optional.empty(),
                         java.util.Optional.empty(),
+                        false,
                         java.util.Optional.empty(),
                         StopMethod.USUAL,
                         List.of("./server", "--group", "other")));

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import java.util.List;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.rules.Health;
@@ -35,7 +36,7 @@ record AgentOptions(
         boolean mayHaveMore = simulation.hasCommands && client.hasLease();
         boolean whileLeader = mayHaveMore && random.nextInt(3) >= (simulation.hasShards ? 2 : 1);
         boolean isChecked = mayHaveMore && random.nextInt(3) > 0;
-        Duration stopTime = Duration.ofMillis(random.nextInt(3) * 700L);
+        Duration stopTime = Duration.ofMillis(List.of(0, 700, whileLeader ? 2_200 : 1_400).get(random.nextInt(3)));
         Duration grace = Duration.ofSeconds(random.nextInt(2) * 6L);
         // an agent without a lease or a command would only join
         boolean hasCommand = !isPod && (random.nextBoolean() || whileLeader || !client.hasLease());

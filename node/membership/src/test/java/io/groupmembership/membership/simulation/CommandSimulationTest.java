@@ -77,7 +77,7 @@ class CommandSimulationTest {
                         return false;
                     }
                 }),
-                new LeadMutation("a late answer to a join counts as the first", "readiness", new Parts() {
+                new LeadMutation("a late answer to a join counts as the first", "no leader", new Parts() {
                     @Override
                     boolean lateAnswerNeedsFullView() {
                         return false;

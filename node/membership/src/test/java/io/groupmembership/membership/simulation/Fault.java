@@ -61,6 +61,7 @@ record Fault(Kind kind, long atMillis, long seed) {
             case NEW_POD -> new PodFaults(simulation, random).begin();
             case DISTURB_POD -> new PodFaults(simulation, random).disturb();
             case BREAK_MACHINE -> new ShardFaults(simulation, random).breakMachine();
+            case CHANGE_UNHEARD -> ofLeaders.changeUnheard();
             case CRASH_COMMAND -> ofLeaders.crashCommand();
             case FAIL_CHECK -> ofLeaders.failCheck();
             case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
@@ -153,7 +154,8 @@ record Fault(Kind kind, long atMillis, long seed) {
         NEW_POD,
         DISTURB_POD,
         CRASH_COMMAND,
-        BREAK_MACHINE
+        BREAK_MACHINE,
+        CHANGE_UNHEARD
     }
 
     /** What a plan with all kinds of agents draws in addition. */
@@ -196,7 +198,7 @@ record Fault(Kind kind, long atMillis, long seed) {
 
     /** From what a plan with commands and checks draws in addition. */
     static final List<Kind> OF_COMMANDS = List.of(
-            Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.PAUSE_MEMBER, Kind.KILL_MEMBER, Kind.SHRINK_POLICY);
+            Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.PAUSE_MEMBER, Kind.KILL_MEMBER, Kind.SHRINK_POLICY, Kind.POLICY, Kind.POLICY, Kind.CHANGE_UNHEARD);
 
     /** What a plan with three seats draws in addition. */
     static final List<Kind> OF_SEATS = List.of(

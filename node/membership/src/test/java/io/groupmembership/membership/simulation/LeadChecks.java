@@ -89,6 +89,10 @@ final class LeadChecks {
             if (member.get().eligibility().drained() || (unready && agent.options.role() != Candidacy.Role.STANDS_BY)) {
                 continue;
             }
+            // after a failed check, it waits for up to a minute
+            if (member.get().leadOrder() == 0 && agent.options.check().isEmpty()) {
+                throw new Violation("no leader: " + agent.name() + " may lead, but has no token");
+            }
             Optional<Member> leader = state.leader(agent.group);
             // without a lease, the view is all that an application has
             boolean known = leader.filter(one -> !one.hasLease()).isPresent()

@@ -82,6 +82,29 @@ final class LeadFaults extends Faults {
         });
     }
 
+    /** A successor is admitted while it waits, and changes twice before it hears of that. */
+    void changeUnheard() {
+        anAgent(former -> simulation.addClient(between(0, Long.MAX_VALUE), former.group, former.memberId)
+                .ifPresent(successor -> {
+                    former.die();
+                    changeOnceAdmitted((Agent) successor);
+                }));
+    }
+
+    private void changeOnceAdmitted(Agent agent) {
+        boolean isAdmitted = simulation.mostRecent()
+                .flatMap(node -> node.state.member(agent.group, agent.memberId))
+                .filter(member -> Client.placeOf(member) == agent.place)
+                .isPresent();
+        if (isAdmitted) {
+            amend(agent, new Amendment.Ready(false));
+            world.after(50 * World.MILLI, () -> amend(agent, new Amendment.Ready(true)));
+            world.after(100 * World.MILLI, () -> anAgent(this::changeMetadata));
+        } else if (world.now() < Plan.FAULTS_MILLIS * World.MILLI - World.SECOND) {
+            world.after(100 * World.MILLI, () -> changeOnceAdmitted(agent));
+        }
+    }
+
     void failCheck() {
         anAgent(agent -> {
             world.tell(() -> "the application of " + agent.name() + " hangs");

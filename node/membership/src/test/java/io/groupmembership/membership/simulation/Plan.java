@@ -189,8 +189,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
         }
         if (random.nextBoolean()) {
-            // after any disaster, which may lose the format level
-            faults.add(new Fault(Fault.Kind.BREAK_MACHINE, random.nextLong(50_000, FAULTS_MILLIS), random.nextLong()));
+            faults.add(new Fault(Fault.Kind.BREAK_MACHINE, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
         }
         // the shortest intervals cost ten times the events, and add nothing here
         GroupPolicy policy =

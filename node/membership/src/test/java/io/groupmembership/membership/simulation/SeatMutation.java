@@ -203,7 +203,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         return true;
                     }
                 }),
-                new SeatMutation("condemning ignores the incarnation", "validity", 160, new Parts() {
+                new SeatMutation("condemning ignores the incarnation", "validity", 1_490, new Parts() {
                     @Override
                     public boolean condemnIgnoresIncarnation() {
                         return true;

@@ -149,11 +149,12 @@ final class SeatTrials extends Faults {
         }
     }
 
+    /** The joiner is paused just after it has sent its request. */
     private void slowAnswerToJoin() {
         simulation
                 .addClient(between(0, Long.MAX_VALUE), PAYMENTS, "late")
                 .filter(Client::hasLease)
-                .ifPresent(joiner -> pause(joiner, false, 3_500 * World.MILLI));
+                .ifPresent(joiner -> world.after(1, () -> pause(joiner, false, 3_500 * World.MILLI)));
         expectNoRemoval();
     }
 

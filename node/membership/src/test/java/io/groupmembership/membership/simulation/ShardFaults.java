@@ -39,7 +39,7 @@ final class ShardFaults extends Faults {
     }
 
     void breakMachine() {
-        admin(FormatLevel.SEAT_MOVES.raisingCommand());
+        world.at(Plan.FAULTS_MILLIS * World.MILLI + 5 * World.SECOND, () -> admin(FormatLevel.SEAT_MOVES.raisingCommand()));
         simulation.agents().stream()
                 .filter(agent -> agent.alive && agent.options.perShard().isPresent() && chance(0.7))
                 .forEach(agent -> {

@@ -332,6 +332,7 @@ final class Simulation {
     Optional<Client> addClient(long number, GroupKey group, String memberId) {
         // the names of pods are protected by their identities
         if (clients.size() >= mostClients - ROOM_FOR_PODS * pods.size()
+                || isTaken(number)
                 || pods.stream().anyMatch(pod -> pod.name.equals(memberId))) {
             return Optional.empty();
         }
