@@ -86,21 +86,15 @@ public final class ClusterJson {
 
     /** The part of a group's policy that defines its leases. */
     public static JoinResponse.Lease policy(InputStream body) throws IOException {
-        long intervalMillis = 0;
-        int misses = 0;
-        try (JsonParser json = parser(body)) {
-            expect(json.nextToken() == JsonToken.START_OBJECT);
-            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-                json.nextToken();
-                switch (field) {
-                    case "intervalMillis" -> intervalMillis = number(json);
-                    case "misses" -> misses = (int) number(json);
-                    default -> json.skipChildren();
-                }
-            }
-        }
-        expect(intervalMillis > 0 && misses > 0);
-        return new JoinResponse.Lease(intervalMillis, misses);
+        JoinResponse.Lease lease = lease(JsonFields.of(body), "");
+        expect(lease.intervalMillis() > 0 && lease.misses() > 0);
+        return lease;
+    }
+
+    private static JoinResponse.Lease lease(JsonFields fields, String prefix) {
+        return new JoinResponse.Lease(
+                fields.number(prefix + "intervalMillis").orElse(0L),
+                fields.number(prefix + "misses").orElse(0L).intValue());
     }
 
     private static void writeString(JsonGenerator json, String name, @Nullable String value) throws IOException {
@@ -110,57 +104,21 @@ public final class ClusterJson {
     }
 
     public static JoinResponse joinResponse(InputStream body) throws IOException {
-        String namespace = "";
-        String group = "";
-        String memberId = "";
-        String monitor = "";
-        Integer keyId = null;
-        String key = null;
-        String mode = "";
-        long incarnation = 0;
-        long view = -1;
-        long intervalMillis = 0;
-        int misses = 0;
-        try (JsonParser json = parser(body)) {
-            expect(json.nextToken() == JsonToken.START_OBJECT);
-            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-                json.nextToken();
-                switch (field) {
-                    case "namespace" -> namespace = text(json);
-                    case "group" -> group = text(json);
-                    case "memberId" -> memberId = text(json);
-                    case "monitor" -> monitor = text(json);
-                    case "incarnation" -> incarnation = number(json);
-                    case "view" -> view = number(json);
-                    // both are objects: read their fields as if they were at this level
-                    case "lease", "heartbeat" -> {
-                        for (String inner = innerField(json); inner != null; inner = json.nextFieldName()) {
-                            json.nextToken();
-                            switch (inner) {
-                                case "intervalMillis" -> intervalMillis = number(json);
-                                case "misses" -> misses = (int) number(json);
-                                case "mode" -> mode = text(json);
-                                case "keyId" ->
-                                    keyId = json.currentToken() == JsonToken.VALUE_NULL ? null : (int) number(json);
-                                case "key" -> key = json.currentToken() == JsonToken.VALUE_NULL ? null : text(json);
-                                default -> json.skipChildren();
-                            }
-                        }
-                    }
-                    default -> json.skipChildren();
-                }
-            }
-            expect(incarnation > 0 && view >= 0);
-        }
-        return new JoinResponse(
-                namespace,
-                group,
-                memberId,
-                incarnation,
-                view,
-                monitor,
-                new JoinResponse.Lease(intervalMillis, misses),
-                heartbeat(mode, keyId, key));
+        JsonFields fields = JsonFields.of(body);
+        JoinResponse membership = new JoinResponse(
+                fields.text("namespace").orElse(""),
+                fields.text("group").orElse(""),
+                fields.text("memberId").orElse(""),
+                fields.number("incarnation").orElse(0L),
+                fields.number("view").orElse(-1L),
+                fields.text("monitor").orElse(""),
+                lease(fields, "lease."),
+                heartbeat(
+                        fields.text("heartbeat.mode").orElse(""),
+                        fields.number("heartbeat.keyId").map(Long::intValue).orElse(null),
+                        fields.text("heartbeat.key").orElse(null)));
+        expect(membership.incarnation() > 0 && membership.view() >= 0);
+        return membership;
     }
 
     private static JoinResponse.Heartbeat heartbeat(String mode, @Nullable Integer keyId, @Nullable String key)
@@ -180,35 +138,19 @@ public final class ClusterJson {
         String type = Problem.TYPE_PREFIX + "unknown";
         String title = "HTTP status " + status;
         String detail = "the node answered with HTTP status " + status;
-        String field = null;
-        Long incarnation = null;
-        try (JsonParser json = parser(body)) {
-            expect(json.nextToken() == JsonToken.START_OBJECT);
-            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                JsonToken value = json.nextToken();
-                if (value == JsonToken.VALUE_STRING) {
-                    switch (name) {
-                        case "type" -> type = json.getText();
-                        case "title" -> title = json.getText();
-                        case "detail" -> detail = json.getText();
-                        case "field" -> field = json.getText();
-                        default -> json.skipChildren();
-                    }
-                } else if (name.equals("incarnation") && value == JsonToken.VALUE_NUMBER_INT) {
-                    incarnation = json.getLongValue();
-                } else {
-                    json.skipChildren();
-                }
-            }
+        try {
+            JsonFields fields = JsonFields.of(body);
+            return new Problem(
+                    fields.text("type").orElse(type),
+                    fields.text("title").orElse(title),
+                    status,
+                    fields.text("detail").orElse(detail),
+                    fields.text("field").orElse(null),
+                    fields.number("incarnation").orElse(null));
         } catch (IOException e) {
             // a proxy between agent and node may have answered in another format: use the status
-            return new Problem(type, title, status, detail, field, incarnation);
+            return new Problem(type, title, status, detail, null, null);
         }
-        return new Problem(type, title, status, detail, field, incarnation);
-    }
-
-    private static @Nullable String innerField(JsonParser json) throws IOException {
-        return json.currentToken() == JsonToken.START_OBJECT ? json.nextFieldName() : null;
     }
 
     static String text(JsonParser json) throws IOException {

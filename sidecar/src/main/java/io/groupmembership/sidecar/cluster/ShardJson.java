@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** The JSON that an agent exchanges about shards. */
 public final class ShardJson {
@@ -45,36 +46,30 @@ public final class ShardJson {
     }
 
     private static List<Grant> grants(JsonParser json) throws IOException {
-        List<Grant> grants = new ArrayList<>();
-        for (long[] one : entries(json, List.of("shard", "token"))) {
-            ClusterJson.expect(one[1] > 0);
-            grants.add(new Grant((int) one[0], one[1]));
-        }
+        List<Grant> grants = entries(
+                json, (shard, fields) -> new Grant(shard, fields.number("token").orElse(0L)));
+        ClusterJson.expect(grants.stream().allMatch(grant -> grant.token() > 0));
         return grants;
     }
 
     private static List<ShardFailure> failures(JsonParser json) throws IOException {
-        return entries(json, List.of("shard", "exitCode", "avoided")).stream()
-                .map(one -> new ShardFailure((int) one[0], (int) one[1], one[2] == 1))
-                .toList();
+        return entries(
+                json,
+                (shard, fields) -> new ShardFailure(
+                        shard,
+                        fields.number("exitCode").orElse(0L).intValue(),
+                        fields.number("avoided").isPresent()));
     }
 
-    /** Reads these fields of each object in an array, with 1 for true. The first one is a shard. */
-    private static List<long[]> entries(JsonParser json, List<String> fields) throws IOException {
+    /** Reads an array of objects that name a shard. */
+    private static <T> List<T> entries(JsonParser json, BiFunction<Integer, JsonFields, T> entry) throws IOException {
         ClusterJson.expect(json.currentToken() == JsonToken.START_ARRAY);
-        List<long[]> entries = new ArrayList<>();
+        List<T> entries = new ArrayList<>();
         while (json.nextToken() == JsonToken.START_OBJECT) {
-            long[] one = new long[fields.size()];
-            one[0] = -1;
-            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-                boolean isBoolean = json.nextToken().isBoolean();
-                if (fields.contains(field)) {
-                    one[fields.indexOf(field)] = isBoolean ? json.getValueAsLong() : ClusterJson.number(json);
-                }
-                json.skipChildren();
-            }
-            ClusterJson.expect(one[0] >= 0 && one[0] < Limits.SHARDS && entries.size() < Limits.SHARDS);
-            entries.add(one);
+            JsonFields fields = new JsonFields(json);
+            long shard = fields.number("shard").orElse(-1L);
+            ClusterJson.expect(shard >= 0 && shard < Limits.SHARDS && entries.size() < Limits.SHARDS);
+            entries.add(entry.apply((int) shard, fields));
         }
         return entries;
     }

@@ -53,7 +53,8 @@ final class Launchers {
                 return Optional.of(String.valueOf(e.getMessage()));
             }
             Libc.call("prctl", PR_SET_CHILD_SUBREAPER, 1);
-            KNOWN.addAll(children());
+            // a search of all processes would delay the start
+            KNOWN.addAll(new File("/proc/thread-self/children").exists() ? listedChildren() : children());
         }
         return Optional.empty();
     }
@@ -119,8 +120,13 @@ final class Launchers {
 
     /** The kernel's list has those that hidepid hides, but not every kernel has that list. */
     private static Set<Long> children() {
-        Set<Long> children = new TreeSet<>();
+        Set<Long> children = listedChildren();
         ProcessHandle.current().children().forEach(child -> children.add(child.pid()));
+        return children;
+    }
+
+    private static Set<Long> listedChildren() {
+        Set<Long> children = new TreeSet<>();
         for (File thread : Objects.requireNonNullElse(new File("/proc/self/task").listFiles(), new File[0])) {
             try (InputStream in = new FileInputStream(new File(thread, "children"))) {
                 for (var pids = new StringTokenizer(new String(in.readAllBytes(), StandardCharsets.US_ASCII));

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import java.util.List;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.rules.Health;
@@ -9,6 +8,7 @@ import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -36,7 +36,8 @@ record AgentOptions(
         boolean mayHaveMore = simulation.hasCommands && client.hasLease();
         boolean whileLeader = mayHaveMore && random.nextInt(3) >= (simulation.hasShards ? 2 : 1);
         boolean isChecked = mayHaveMore && random.nextInt(3) > 0;
-        Duration stopTime = Duration.ofMillis(List.of(0, 700, whileLeader ? 2_200 : 1_400).get(random.nextInt(3)));
+        Duration stopTime =
+                Duration.ofMillis(List.of(0, 700, whileLeader ? 2_200 : 1_400).get(random.nextInt(3)));
         Duration grace = Duration.ofSeconds(random.nextInt(2) * 6L);
         // an agent without a lease or a command would only join
         boolean hasCommand = !isPod && (random.nextBoolean() || whileLeader || !client.hasLease());

@@ -198,7 +198,15 @@ record Fault(Kind kind, long atMillis, long seed) {
 
     /** From what a plan with commands and checks draws in addition. */
     static final List<Kind> OF_COMMANDS = List.of(
-            Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.FAIL_CHECK, Kind.PAUSE_MEMBER, Kind.KILL_MEMBER, Kind.SHRINK_POLICY, Kind.POLICY, Kind.POLICY, Kind.CHANGE_UNHEARD);
+            Kind.FAIL_CHECK,
+            Kind.FAIL_CHECK,
+            Kind.FAIL_CHECK,
+            Kind.PAUSE_MEMBER,
+            Kind.KILL_MEMBER,
+            Kind.SHRINK_POLICY,
+            Kind.POLICY,
+            Kind.POLICY,
+            Kind.CHANGE_UNHEARD);
 
     /** What a plan with three seats draws in addition. */
     static final List<Kind> OF_SEATS = List.of(

@@ -84,7 +84,8 @@ final class LeadFaults extends Faults {
 
     /** A successor is admitted while it waits, and changes twice before it hears of that. */
     void changeUnheard() {
-        anAgent(former -> simulation.addClient(between(0, Long.MAX_VALUE), former.group, former.memberId)
+        anAgent(former -> simulation
+                .addClient(between(0, Long.MAX_VALUE), former.group, former.memberId)
                 .ifPresent(successor -> {
                     former.die();
                     changeOnceAdmitted((Agent) successor);
@@ -92,7 +93,8 @@ final class LeadFaults extends Faults {
     }
 
     private void changeOnceAdmitted(Agent agent) {
-        boolean isAdmitted = simulation.mostRecent()
+        boolean isAdmitted = simulation
+                .mostRecent()
                 .flatMap(node -> node.state.member(agent.group, agent.memberId))
                 .filter(member -> Client.placeOf(member) == agent.place)
                 .isPresent();

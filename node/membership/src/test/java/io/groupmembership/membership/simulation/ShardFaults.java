@@ -39,7 +39,11 @@ final class ShardFaults extends Faults {
     }
 
     void breakMachine() {
-        world.at(Plan.FAULTS_MILLIS * World.MILLI + 5 * World.SECOND, () -> admin(FormatLevel.SEAT_MOVES.raisingCommand()));
+        admin(FormatLevel.SEAT_MOVES.raisingCommand());
+        // that may get lost, also to a fault that ends late
+        world.at(
+                Plan.FAULTS_MILLIS * World.MILLI + 25 * World.SECOND,
+                () -> admin(FormatLevel.SEAT_MOVES.raisingCommand()));
         simulation.agents().stream()
                 .filter(agent -> agent.alive && agent.options.perShard().isPresent() && chance(0.7))
                 .forEach(agent -> {

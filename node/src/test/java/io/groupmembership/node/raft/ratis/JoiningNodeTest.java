@@ -10,7 +10,9 @@ import io.groupmembership.node.raft.PeerNames;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.testing.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +79,8 @@ class JoiningNodeTest {
                 1,
                 FreePorts.next());
         identity = NodeIdentity.ofClusterFile(data, new ClusterFile(clusterId, "demo", List.of()), node);
+        // a node ends when it notices that this file is missing
+        Files.createFile(data.resolve(VolumeIdentity.FILE_NAME));
         start();
         assertThat(send(configuration(0, LEADER).setInitializing(true))).isEqualTo(AppendResult.SUCCESS);
     }
