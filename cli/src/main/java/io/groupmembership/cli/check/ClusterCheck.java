@@ -12,7 +12,6 @@ import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
-import io.groupmembership.protocol.api.ShardTable;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,14 +105,12 @@ final class ClusterCheck {
     }
 
     private void shards(Groups.Group group) {
-        ShardTable.ShardProblem problem =
-                group.shards() == null ? null : group.shards().problem();
-        // the others pass by themselves
-        if (problem != null && !Set.of("Assigning", "Resizing").contains(problem.reason())) {
+        String failing = group.shards() == null ? null : group.shards().failing();
+        if (failing != null) {
             findings.add(Finding.warning(
-                    "the shards of " + group.namespace() + "/" + group.group() + ": "
-                            + Table.printable(problem.detail()),
-                    "see gm shards " + group.group() + " --namespace " + group.namespace()));
+                    "in " + group.namespace() + "/" + group.group() + ", " + Table.printable(failing),
+                    "read the log of that member; gm shards " + group.group() + " --namespace " + group.namespace()
+                            + " lists them"));
         }
     }
 

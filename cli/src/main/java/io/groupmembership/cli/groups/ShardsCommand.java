@@ -173,6 +173,7 @@ public final class ShardsCommand implements Callable<Integer> {
                 .out()
                 .println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving
                         + why(table));
+        Optional.ofNullable(table.failing()).map(Table::printable).ifPresent(invocation.out()::println);
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {
             boolean fails = owners.stream().anyMatch(owner -> owner.failures() != null);

@@ -28,7 +28,8 @@ public enum FormatLevel {
     SHARDS(7, 8),
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
-     * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and which shards fail.
+     * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and
+     * which shards fail.
      */
     SEAT_MOVES(8, 9);
 

@@ -6,6 +6,7 @@ import io.groupmembership.protocol.api.ShardTable.ShardProblem;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,25 +59,26 @@ public record ShardSummary(
                 able == 0 ? 0 : held.getMin(),
                 able == 0 ? 0 : held.getMax(),
                 problem(able, nowMillis),
-                owners);
+                owners,
+                name(Taker::failing, "keeps failing", "keep failing")
+                        .or(() -> name(Taker::failures, "has failed and moved", "have failed and moved"))
+                        .orElse(null));
     }
 
-    private Optional<ShardProblem> failing() {
-        int others = takers.stream().mapToInt(taker -> taker.failing.size()).sum() - 1;
+    private Optional<String> name(Function<Taker, List<ShardFailure>> listed, String ofOne, String ofSeveral) {
+        long shards = takers.stream()
+                .flatMap(taker -> listed.apply(taker).stream())
+                .map(ShardFailure::shard)
+                .distinct()
+                .count();
         return takers.stream()
-                .filter(taker -> !taker.failing.isEmpty())
+                .filter(taker -> !listed.apply(taker).isEmpty())
                 .findFirst()
                 .map(taker -> {
-                    ShardFailure first = taker.failing.getFirst();
-                    return new ShardProblem(
-                            "Failing",
-                            "the command of shard " + first.shard() + " keeps failing on " + taker.member.memberId()
-                                    + " with exit code " + first.exitCode()
-                                    + (others == 0
-                                            ? ""
-                                            : others == 1
-                                                    ? ", and so does 1 more"
-                                                    : ", and so do " + others + " more"));
+                    ShardFailure first = listed.apply(taker).getFirst();
+                    return (shards == 1 ? "1 shard " + ofOne + ": " : shards + " shards " + ofSeveral + ", such as ")
+                            + "shard " + first.shard() + " on " + taker.member.memberId() + " with exit code "
+                            + first.exitCode();
                 });
     }
 
@@ -88,7 +90,7 @@ public record ShardSummary(
             return new ShardProblem("Resizing", "the count changes to " + nextCount + " once all shards are released");
         }
         if (owned == count) {
-            return failing().orElse(null);
+            return null;
         }
         if (able == 0) {
             return new ShardProblem("NoTakers", "no member that is ready and not drained asks for shards");

@@ -36,7 +36,7 @@ class ShardMetrics implements MeterBinder {
                 .description("Shards of a group that are held, recalled or free")
                 .register(registry);
         MultiGauge problems = MultiGauge.builder("gm.shards.problem")
-                .description("1 while shards of a group have no owner, don't move, or fail")
+                .description("1 while shards of a group have no owner, or don't move")
                 .register(registry);
         var _ = thread.scheduleWithFixedDelay(
                 () -> refresh(shards, problems), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);

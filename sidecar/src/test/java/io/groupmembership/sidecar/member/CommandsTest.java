@@ -330,6 +330,33 @@ class CommandsTest {
     }
 
     @Test
+    void aCommandThatSucceedsIsNotFailing() {
+        running("shards");
+        for (int seconds : List.of(1, 2, 4, 8)) {
+            runs.getLast().ends(seconds == 4 ? 0 : 5);
+            confirm();
+            pass(Duration.ofSeconds(seconds));
+        }
+
+        assertThat(runs).hasSize(5);
+        assertThat(reported(List.of(), new Grant(0, 40))).isEmpty();
+    }
+
+    @Test
+    void anAgentSaysThatItCouldNotLeave() {
+        start("none");
+        board.tell(agent -> {
+            agent.commands().signalled(Signal.TERM);
+            assertThat(agent.commands().next()).isEmpty();
+            assertThat(agent.life().next()).containsInstanceOf(Errand.SayGoodbye.class);
+        });
+        pass(Duration.ofSeconds(5));
+
+        assertThat(exitCode).hasValue(0);
+        assertThat(said.getLast()).contains("could not leave");
+    }
+
+    @Test
     void aShardThatHasMovedIsAvoidedForLongerEachTime() {
         settings.movesFailing = true;
         running("shards");

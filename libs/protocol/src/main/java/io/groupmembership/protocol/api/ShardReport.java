@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public record ShardReport(
         @Nullable Integer capacity,
         @Nullable List<@Nullable Released> released,
-        @Nullable List<@Nullable Failed> failures) {
+        @Nullable List<@Nullable FailedShard> failures) {
     public ShardReport(@Nullable Integer capacity, @Nullable List<@Nullable Released> released) {
         this(capacity, released, null);
     }
 
     /** A {@link ShardFailure} that has not been validated. */
-    public record Failed(
+    public record FailedShard(
             @Nullable Integer shard,
             @Nullable Integer exitCode,
             @Nullable Boolean avoided) {}

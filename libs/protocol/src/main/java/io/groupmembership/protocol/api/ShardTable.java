@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param takers how many members can get shards
  * @param least the fewest shards that a taker has
  * @param most the most shards that a taker has
- * @param problem why shards have no owner, don't move, or fail; null if all is well
+ * @param problem why shards have no owner, or don't move; null if all is well
  * @param owners in join order, including takers without a shard; null if they were not requested
+ * @param failing names a shard whose command keeps failing, or has failed before it moved; null if there is none
  */
 public record ShardTable(
         int count,
@@ -28,11 +29,24 @@ public record ShardTable(
         int least,
         int most,
         @Nullable ShardProblem problem,
-        @Nullable List<ShardOwner> owners) {
+        @Nullable List<ShardOwner> owners,
+        @Nullable String failing) {
+    public ShardTable(
+            int count,
+            @Nullable Integer nextCount,
+            int owned,
+            int moving,
+            int takers,
+            int least,
+            int most,
+            @Nullable ShardProblem problem,
+            @Nullable List<ShardOwner> owners) {
+        this(count, nextCount, owned, moving, takers, least, most, problem, owners, null);
+    }
     /**
-     * Why shards have no owner, don't move, or fail.
+     * Why shards have no owner, or don't move.
      *
-     * @param reason NoTakers, AtCapacity, Stuck, Resizing, Failing or Assigning
+     * @param reason NoTakers, AtCapacity, Stuck, Resizing or Assigning
      */
     public record ShardProblem(String reason, String detail) {}
 

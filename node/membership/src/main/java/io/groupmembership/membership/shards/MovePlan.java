@@ -14,24 +14,24 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
  *
  * <ol>
- *   <li>A shard that its taker avoids goes to the taker with the fewest that does not avoid it, if there is one. It still
- *       counts for those that avoid it, so a broken member does not get one shard after the other. The next rules leave
- *       such shards alone.
+ *   <li>A shard that its taker avoids goes to the taker with the fewest that does not avoid it, if there is one.
  *   <li>Shards that count for no taker go to the takers with the fewest, the newest first. If no taker has room, they
  *       stay as they are. A free shard needs room now, so recalled shards that the taker still holds count too.
  *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth of the shards are
  *       recalled for this at a time.
  * </ol>
+ *
+ * <p>A taker is <em>suspect</em> if it avoids at least as many shards as work on it. It gets only shards for which no other
+ * taker has room, so a broken machine does not try one shard after the other.
  *
  * <p>It first decides how many shards each taker gives or gets, and then which, so that neighbours move together.
  */
@@ -42,7 +42,12 @@ final class MovePlan {
     private static final Comparator<Load> EMPTIEST =
             Comparator.<Load>comparingInt(load -> load.shards).thenComparingLong(load -> -load.incarnation);
 
+    private static final Comparator<Load> NEEDIEST =
+            Comparator.<Load, Boolean>comparing(load -> load.isSuspect).thenComparing(EMPTIEST);
+
     private static final class Load {
+        private final Set<Integer> avoided;
+        private final boolean isSuspect;
         private final long incarnation;
         private final int capacity;
         private int shards;
@@ -61,6 +66,12 @@ final class MovePlan {
             this.incarnation = taker.member().incarnation();
             this.capacity = taker.capacity();
             this.held = taker.held();
+            this.avoided = taker.failures().stream()
+                    .filter(ShardFailure::avoided)
+                    .map(ShardFailure::shard)
+                    .collect(Collectors.toSet());
+            this.isSuspect = !avoided.isEmpty()
+                    && avoided.size() >= held - taker.failing().size();
         }
 
         boolean hasRoom() {
@@ -85,30 +96,23 @@ final class MovePlan {
 
     private final ShardMap map;
     private final Map<Long, Load> loads = new LinkedHashMap<>();
-    private final Map<Integer, Set<Load>> avoiders = new TreeMap<>();
+
+    /** Shards that don't move for balance, because they could go to a taker that avoids them. */
+    private final Set<Integer> fixed = new HashSet<>();
 
     /** @param takers those that can get shards */
     MovePlan(ShardMap map, List<ShardSummary.Taker> takers) {
         this.map = map;
-        for (ShardSummary.Taker taker : takers) {
-            Load load = new Load(taker);
-            loads.put(load.incarnation, load);
-            for (ShardFailure failure : taker.failures()) {
-                if (failure.avoided() && failure.shard() < map.summary().count()) {
-                    avoiders.computeIfAbsent(failure.shard(), _ -> new HashSet<>())
-                            .add(load);
-                    load.shards++;
-                }
-            }
-        }
+        takers.stream().map(Load::new).forEach(load -> loads.put(load.incarnation, load));
+        loads.values().stream().filter(load -> !load.isSuspect).forEach(load -> fixed.addAll(load.avoided));
     }
 
     List<Command.Move> moves(Set<Long> spares) {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
-        count(free, misplaced);
-        placeAvoided();
-        if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) == 0) {
+        List<Integer> unwanted = new ArrayList<>();
+        count(free, misplaced, unwanted);
+        if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) + placeElsewhere(unwanted) == 0) {
             balance(spares);
             handOut(given());
         }
@@ -118,58 +122,26 @@ final class MovePlan {
                 .toList();
     }
 
-    /** Collects the shards that count for no taker. */
-    private void count(List<Integer> free, List<Integer> misplaced) {
+    /** Collects the shards that count for no taker, or for one that avoids them. */
+    private void count(List<Integer> free, List<Integer> misplaced, List<Integer> unwanted) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
             boolean isRecalled = map.heir(shard) != 0;
-            Load load = takerOf(shard);
-            if (avoiders.containsKey(shard)) {
-                if (load != null && !avoiders.get(shard).contains(load)) {
-                    load.shards++;
-                }
-            } else if (load != null && load.hasRoom()) {
+            Load load = loads.get(isRecalled ? map.heir(shard) : map.owner(shard));
+            if (load != null && load.hasRoom()) {
                 load.shards++;
-                load.movable += isRecalled ? 0 : 1;
+                load.movable += isRecalled || fixed.contains(shard) ? 0 : 1;
+                if (load.avoided.contains(shard)) {
+                    unwanted.add(shard);
+                }
             } else {
                 (map.owner(shard) == 0 ? free : misplaced).add(shard);
             }
         }
     }
 
-    private @Nullable Load takerOf(int shard) {
-        return loads.get(map.heir(shard) != 0 ? map.heir(shard) : map.owner(shard));
-    }
-
-    private void placeAvoided() {
-        NavigableSet<Load> open = new TreeSet<>(EMPTIEST);
-        loads.values().stream()
-                .filter(load -> !avoiders.isEmpty() && load.hasRoomNow())
-                .forEach(open::add);
-        avoiders.forEach((shard, unwilling) -> {
-            Load taker = takerOf(shard);
-            if (taker != null && !unwilling.contains(taker)) {
-                return;
-            }
-            Optional<Load> heir =
-                    open.stream().filter(load -> !unwilling.contains(load)).findFirst();
-            heir.ifPresent(load -> {
-                open.remove(load);
-                load.shards++;
-                if (load.hasRoom()) {
-                    open.add(load);
-                }
-            });
-            // an owner on which it may fail is better than none
-            heir.or(() -> unwilling.stream()
-                            .filter(load -> taker == null && load.held < load.capacity)
-                            .min(EMPTIEST))
-                    .ifPresent(load -> load.gotten.add(shard));
-        });
-    }
-
     /** Returns for how many of these shards there is room. */
     private int place(List<Integer> shards, Predicate<Load> hasRoom) {
-        PriorityQueue<Load> open = new PriorityQueue<>(EMPTIEST);
+        PriorityQueue<Load> open = new PriorityQueue<>(NEEDIEST);
         loads.values().stream().filter(hasRoom).forEach(open::add);
         int placed = 0;
         for (; placed < shards.size() && !open.isEmpty(); placed++) {
@@ -181,6 +153,27 @@ final class MovePlan {
         }
         handOut(shards);
         return placed;
+    }
+
+    /** Returns how many of these shards move. */
+    private int placeElsewhere(List<Integer> unwanted) {
+        NavigableSet<Load> open = new TreeSet<>(EMPTIEST);
+        loads.values().stream()
+                .filter(load -> !unwanted.isEmpty() && !load.isSuspect && load.hasRoom())
+                .forEach(open::add);
+        int moved = 0;
+        for (int shard : unwanted) {
+            Optional<Load> heir =
+                    open.stream().filter(load -> !load.avoided.contains(shard)).findFirst();
+            if (heir.isPresent()) {
+                open.remove(heir.get());
+                heir.get().shards++;
+                heir.get().gotten.add(shard);
+                heir.filter(Load::hasRoom).ifPresent(open::add);
+                moved++;
+            }
+        }
+        return moved;
     }
 
     /** Gives each taker as many of these shards as it is to get. */
@@ -200,7 +193,7 @@ final class MovePlan {
         NavigableSet<Load> heirs = new TreeSet<>(EMPTIEST);
         NavigableSet<Load> givers = new TreeSet<>(EMPTIEST);
         Consumer<Load> sortIn = load -> {
-            if (load.hasRoom()) {
+            if (load.hasRoom() && !load.isSuspect) {
                 heirs.add(load);
             }
             if (load.movable > 0) {
@@ -228,7 +221,7 @@ final class MovePlan {
         List<Integer> shards = new ArrayList<>();
         for (int shard = map.summary().count() - 1; shard >= 0; shard--) {
             Load owner = loads.get(map.owner(shard));
-            if (owner != null && owner.gives > 0 && map.heir(shard) == 0 && !avoiders.containsKey(shard)) {
+            if (owner != null && owner.gives > 0 && map.heir(shard) == 0 && !fixed.contains(shard)) {
                 owner.gives--;
                 shards.add(shard);
             }

@@ -9,8 +9,9 @@ import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.ShardSummary.Taker;
 import io.groupmembership.membership.state.TestCluster;
 import io.groupmembership.protocol.api.ShardFailure;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ShardPlannerTest {
@@ -29,37 +30,54 @@ class ShardPlannerTest {
                 new Member(TestCluster.agent("m" + incarnation, incarnation), incarnation, 1, 0, null), capacity, held);
     }
 
-    private static Taker avoiding(long incarnation, int held, int... shards) {
-        List<ShardFailure> failures = IntStream.of(shards)
-                .mapToObj(shard -> new ShardFailure(shard, 1, true))
-                .toList();
-        return new Taker(taker(incarnation, 100, held).member(), 100, held, failures, List.of());
-    }
-
-    private List<Move> plan(long[] owners, Taker... takers) {
-        ShardSummary summary = new ShardSummary(owners.length, owners.length, owners.length, 0, List.of(takers), 0, 0);
+    /** Member n avoids the shards in the nth list. */
+    private List<Move> plan(long[] owners, List<List<Integer>> avoided) {
+        List<Taker> takers = new ArrayList<>();
+        for (List<Integer> shards : avoided) {
+            long own = takers.size() + 1L;
+            int held = (int) LongStream.of(owners).filter(owner -> owner == own).count();
+            List<ShardFailure> failures = shards.stream()
+                    .map(shard -> new ShardFailure(shard, 1, true))
+                    .toList();
+            List<ShardFailure> failing =
+                    failures.stream().filter(one -> owners[one.shard()] == own).toList();
+            takers.add(new Taker(taker(own, 100, held).member(), 100, held, failures, failing));
+        }
+        ShardSummary summary = new ShardSummary(owners.length, owners.length, owners.length, 0, takers, 0, 0);
         return planner.plan(new ShardMap(summary, owners, new long[owners.length]), 0);
     }
 
     @Test
     void anAvoidedShardGoesToTheEmptiestTakerThatDoesNotAvoidIt() {
-        assertThat(plan(new long[] {1, 1, 3, 3}, avoiding(1, 2, 0), avoiding(2, 0, 0), avoiding(3, 2)))
-                .contains(new Move(3, List.of(0)));
+        assertThat(plan(new long[] {1, 1, 1, 2, 2, 3, 3, 3}, List.of(List.of(0), List.of(0), List.of())))
+                .containsExactly(new Move(3, List.of(0)));
     }
 
     @Test
-    void aShardThatAllAvoidStaysOrGetsAnyOwner() {
-        assertThat(plan(new long[] {1, 2}, avoiding(1, 1, 0), avoiding(2, 1, 0)))
+    void nothingMovesIfAllFailsEverywhereButFreeShardsAreSpread() {
+        assertThat(plan(new long[] {1, 2}, List.of(List.of(0), List.of(1)))).isEmpty();
+        assertThat(plan(new long[] {0, 0}, List.of(List.of(0, 1), List.of(0, 1))))
+                .hasSize(2);
+    }
+
+    @Test
+    void aBrokenMemberGetsNeitherItsShareNorAFreeShard() {
+        assertThat(plan(new long[] {2, 2, 2, 2}, List.of(List.of(3), List.of())))
                 .isEmpty();
-        assertThat(plan(new long[] {0}, avoiding(1, 0, 0))).containsExactly(new Move(1, List.of(0)));
+        assertThat(plan(new long[] {0, 2, 2, 2}, List.of(List.of(3), List.of())))
+                .containsExactly(new Move(2, List.of(0)));
     }
 
     @Test
-    void aBrokenMemberGetsNoMoreThanItsShareAndNoneTwice() {
-        long[] owners = {2, 2, 2, 2};
+    void mendedMembersShareWhatBrokenOnesAvoid() {
+        assertThat(plan(new long[] {2, 2, 2, 2}, List.of(List.of(0, 1, 2, 3), List.of(), List.of())))
+                .containsExactly(new Move(3, List.of(3)));
+    }
 
-        assertThat(plan(owners, avoiding(1, 0, 2, 3), avoiding(2, 4))).containsExactly(new Move(1, List.of(1)));
-        assertThat(plan(owners, avoiding(1, 0, 1, 2, 3), avoiding(2, 4))).isEmpty();
+    @Test
+    void theBalanceReturnsNoShardToAMemberThatAvoidsIt() {
+        assertThat(plan(new long[] {1, 1, 2, 2, 2, 2}, List.of(List.of(5), List.of())))
+                .containsExactly(new Move(1, List.of(4)));
     }
 
     @Test

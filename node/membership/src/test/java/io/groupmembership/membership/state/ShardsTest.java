@@ -116,13 +116,11 @@ class ShardsTest {
                         .orElseThrow()
                         .failures())
                 .isEqualTo(failures);
-        assertThat(table().problem())
-                .isEqualTo(new ShardTable.ShardProblem(
-                        "Failing", "the command of shard 1 keeps failing on m1 with exit code 255"));
+        assertThat(table().failing()).isEqualTo("1 shard keeps failing: shard 1 on m1 with exit code 255");
         assertThat(new StateMeter(cluster.state(), 3).size()).isNotEqualTo(before);
         leave();
         join();
-        assertThat(table().problem()).isNull();
+        assertThat(table().failing()).isNull();
     }
 
     private void settled(int members, int shards) {

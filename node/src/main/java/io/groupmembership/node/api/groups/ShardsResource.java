@@ -217,12 +217,12 @@ public class ShardsResource {
         return grants;
     }
 
-    private static List<ShardFailure> failures(List<ShardReport.@Nullable Failed> failed) {
+    private static List<ShardFailure> failures(List<ShardReport.@Nullable FailedShard> failed) {
         if (failed.size() > ShardFailure.MAX) {
             throw Problems.invalidField("failures", "must have at most " + ShardFailure.MAX + " entries");
         }
         Map<Integer, ShardFailure> failures = new LinkedHashMap<>();
-        for (ShardReport.Failed one : failed) {
+        for (ShardReport.FailedShard one : failed) {
             String field = "failures[" + failures.size() + "]";
             if (one == null) {
                 throw Problems.invalidField(field, "is required");

@@ -45,7 +45,7 @@ public final class FieldLimits {
                         "ShardSettings",
                         "ShardReport",
                         "Released",
-                        "Failed")
+                        "FailedShard")
                 .forEach(name -> in(schemas, name)
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));
@@ -69,8 +69,8 @@ public final class FieldLimits {
         range(in(in(schemas, "ShardSettings").getProperties(), "count"), 0, Limits.SHARDS);
         range(in(in(schemas, "ShardReport").getProperties(), "capacity"), 0, Limits.SHARDS);
         range(in(in(schemas, "Released").getProperties(), "shard"), 0, Limits.SHARDS - 1);
-        range(in(in(schemas, "Failed").getProperties(), "shard"), 0, Limits.SHARDS - 1);
-        range(in(in(schemas, "Failed").getProperties(), "exitCode"), 0, 255);
+        range(in(in(schemas, "FailedShard").getProperties(), "shard"), 0, Limits.SHARDS - 1);
+        range(in(in(schemas, "FailedShard").getProperties(), "exitCode"), 0, 255);
         in(in(schemas, "ShardReport").getProperties(), "failures").setMaxItems(ShardFailure.MAX);
         in(in(schemas, "Released").getProperties(), "token").setMinimum(BigDecimal.ONE);
         api.getPaths()

@@ -5,40 +5,35 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * Keeps track of the shards whose commands end early. The pause before the next start doubles each time. After three
- * such ends in a row, a shard is failing, until a run has lasted.
+ * ends with an error in a row, a shard is failing, until a run has lasted or succeeded.
  *
- * <p>A member that avoids a failing shard goes on reporting it after it has moved, so that it does not come back at
- * once. That time doubles too, in case the shard fails everywhere.
+ * <p>A member that avoids failing shards goes on reporting them after they have moved, so that they don't come back at
+ * once. That absence doubles too, in case the fault lasts.
  */
 final class FailingShards {
     /** Also the longest pause. */
     private static final Duration LASTING = Duration.ofSeconds(30);
 
-    private static final int ENDS_TO_FAIL = 3;
+    private static final int ERRORS_TO_FAIL = 3;
     private static final Duration FIRST_ABSENCE = Duration.ofMinutes(1);
     private static final Duration LONGEST_ABSENCE = Duration.ofMinutes(32);
 
-    private static final class Trouble {
-        private int earlyEnds;
-        private int exitCode;
-        private int absences;
-        private boolean held = true;
-
-        /** Of the pause, or of the absence if it is no longer held. */
-        private long endNanos;
+    private record Trouble(int earlyEnds, int errors, int exitCode, long pauseEndsNanos) {
+        boolean isFailing() {
+            return errors >= ERRORS_TO_FAIL;
+        }
     }
 
     private final AgentState agent;
     private final Map<Integer, Trouble> troubles = new TreeMap<>();
-
-    /** Those that have had an early end since their last absence. */
-    private final Map<Integer, Trouble> current = new TreeMap<>();
-
+    private OptionalLong absenceEndsNanos = OptionalLong.empty();
+    private int absences;
     private int count;
 
     FailingShards(AgentState agent) {
@@ -47,11 +42,10 @@ final class FailingShards {
 
     /** Returns the pause. */
     Duration ended(int shard, int exitCode) {
-        Trouble trouble = troubles.computeIfAbsent(shard, _ -> new Trouble());
-        current.put(shard, trouble);
-        Duration pause = doubled(Duration.ofSeconds(1), trouble.earlyEnds++, LASTING);
-        trouble.exitCode = exitCode;
-        trouble.endNanos = agent.agenda.after(pause);
+        Trouble before = troubles.getOrDefault(shard, new Trouble(0, 0, 0, 0));
+        Duration pause = doubled(Duration.ofSeconds(1), before.earlyEnds, LASTING);
+        int errors = exitCode == 0 ? 0 : before.errors + 1;
+        troubles.put(shard, new Trouble(before.earlyEnds + 1, errors, exitCode, agent.agenda.after(pause)));
         return pause;
     }
 
@@ -60,14 +54,13 @@ final class FailingShards {
     }
 
     boolean mayStart(int shard) {
-        Trouble trouble = current.get(shard);
-        return trouble == null || agent.agenda.hasReached(trouble.endNanos);
+        Trouble trouble = troubles.get(shard);
+        return trouble == null || agent.agenda.hasReached(trouble.pauseEndsNanos);
     }
 
     void runs(int shard, long startedNanos) {
         if (troubles.containsKey(shard) && agent.agenda.hasReached(startedNanos + LASTING.toNanos())) {
             troubles.remove(shard);
-            current.remove(shard);
         }
     }
 
@@ -76,29 +69,30 @@ final class FailingShards {
         if (newCount != count) {
             count = newCount;
             troubles.clear();
-            current.clear();
         }
-        current.entrySet().removeIf(one -> !remains(one.getValue(), held.contains(one.getKey())));
-        return current.entrySet().stream()
-                .filter(one -> one.getValue().earlyEnds >= ENDS_TO_FAIL)
-                .sorted(Comparator.comparing(one -> !one.getValue().held))
+        boolean avoids = agent.settings.movesFailing();
+        troubles.entrySet()
+                .removeIf(one -> !held.contains(one.getKey())
+                        && !(avoids && one.getValue().isFailing()));
+        if (held.containsAll(troubles.keySet())) {
+            absenceEndsNanos = OptionalLong.empty();
+        } else if (hasAbsenceEnded()) {
+            absenceEndsNanos = OptionalLong.empty();
+            troubles.keySet().retainAll(held);
+        }
+        return troubles.entrySet().stream()
+                .filter(one -> one.getValue().isFailing())
+                .sorted(Comparator.comparing(one -> !held.contains(one.getKey())))
                 .limit(ShardFailure.MAX)
-                .map(one -> new ShardFailure(one.getKey(), one.getValue().exitCode, agent.settings.movesFailing()))
+                .map(one -> new ShardFailure(one.getKey(), one.getValue().exitCode, avoids))
                 .toList();
     }
 
-    private boolean remains(Trouble trouble, boolean held) {
-        if (held != trouble.held) {
-            boolean avoids = !held && agent.settings.movesFailing() && trouble.earlyEnds >= ENDS_TO_FAIL;
-            trouble.held = held;
-            trouble.endNanos = agent.agenda.after(
-                    avoids ? doubled(FIRST_ABSENCE, trouble.absences++, LONGEST_ABSENCE) : Duration.ZERO);
+    /** Begins one if there is none. Only the agent's restart makes it short again. */
+    private boolean hasAbsenceEnded() {
+        if (absenceEndsNanos.isEmpty()) {
+            absenceEndsNanos = OptionalLong.of(agent.agenda.after(doubled(FIRST_ABSENCE, absences++, LONGEST_ABSENCE)));
         }
-        if (!held && agent.agenda.hasReached(trouble.endNanos)) {
-            trouble.earlyEnds = 0;
-            trouble.held = true;
-            return false;
-        }
-        return true;
+        return agent.agenda.hasReached(absenceEndsNanos.getAsLong());
     }
 }

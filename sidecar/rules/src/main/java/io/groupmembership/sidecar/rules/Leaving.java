@@ -87,6 +87,9 @@ public final class Leaving implements Life.Stage {
      */
     public boolean answered(int status, String failure) {
         boolean _ = agent.life().lane().finish();
+        if (!agent.life().isIn(this)) {
+            return false;
+        }
         Kind kind = request.orElseThrow().kind;
         lastFailure = failure;
         if (status == 202 && (kind == Kind.REVOKE || kind == Kind.REVOKE_RUNNING)) {
@@ -108,8 +111,8 @@ public final class Leaving implements Life.Stage {
         return false;
     }
 
-    private void giveUp() {
-        String what = switch (request.orElseThrow().kind) {
+    void giveUp() {
+        String what = switch (request.map(Request::kind).orElse(Kind.LEAVE)) {
             case WITHDRAW -> "could not withdraw the join, but the monitor will notice if it is accepted: ";
             case DRAIN -> "could not drain the member: ";
             default -> "could not leave, but the monitor will notice that the member is gone: ";

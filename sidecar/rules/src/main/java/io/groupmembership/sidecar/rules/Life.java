@@ -343,7 +343,11 @@ public final class Life {
 
     /** Whether the agent may exit after a stop. */
     boolean isOver() {
-        return end.isPresent() || (stopNanos.isPresent() && agent.agenda.hasReached(stopNanos.getAsLong()));
+        boolean isLate = stopNanos.isPresent() && agent.agenda.hasReached(stopNanos.getAsLong());
+        if (isLate && stage instanceof Leaving leaving) {
+            leaving.giveUp();
+        }
+        return end.isPresent() || isLate;
     }
 
     /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */

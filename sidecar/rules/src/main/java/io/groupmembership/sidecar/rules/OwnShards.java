@@ -87,8 +87,17 @@ public final class OwnShards {
         return reports;
     }
 
+    boolean hasList() {
+        return ownership.list().position() >= 0;
+    }
+
     void fail(List<ShardFailure> latest) {
         if (!latest.equals(failures)) {
+            if (failures.isEmpty()
+                    && agent.settings.movesFailing()
+                    && ownership.list().failures() == null) {
+                agent.remarks.say("--move-failing has no effect until the cluster has format level 8");
+            }
             failures = latest;
             agent.agenda.changed();
         }

@@ -59,7 +59,7 @@ public final class PerShard extends Commands {
                 run.stop(isPlanned && !run.isOver() ? agent.settings.stop().grace() : Duration.ZERO);
             }
         }
-        answer.filter(told -> told.count() > 0)
+        answer.filter(_ -> agent.shards().hasList())
                 .ifPresent(told -> agent.shards()
                         .fail(failing.follow(
                                 wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));

@@ -74,6 +74,12 @@ final class WhileMember extends Commands {
     }
 
     @Override
+    void notStarted(Run run, Optional<String> failure) {
+        super.notStarted(run, failure);
+        hasStarted = false;
+    }
+
+    @Override
     void ended(Run run, Run.End end) {
         record(run, end.exitCode());
         if (fencedIncarnation != 0) {

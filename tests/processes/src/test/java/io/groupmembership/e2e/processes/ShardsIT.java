@@ -286,9 +286,9 @@ class ShardsIT {
                 "bad",
                 AgentProcess.join(
                         directory, cluster.urls(), "failing", "bad", "--per-shard", "--", "sh", "-c", "exit 7"));
-        String named = "the command of shard 0 keeps failing on bad with exit code 7, and so does 1 more";
+        String named = "2 shards keep failing, such as shard 0 on bad with exit code 7";
         await().atMost(Nodes.LIMIT).until(() -> gm("shards", "failing").out(), out -> out.contains(named));
-        assertThat(gm("check").out()).contains("the shards of default/failing: " + named);
+        assertThat(gm("check").out()).contains("in default/failing, " + named);
         agent("bad").terminate();
         assertThat(agent("bad").exitStatus()).isZero();
 
@@ -296,11 +296,12 @@ class ShardsIT {
                 "bad",
                 AgentProcess.join(
                         directory, cluster.urls(), "failing", "bad", "--per-shard", "--move-failing", "--", "false"));
-        await().atMost(Nodes.LIMIT).until(() -> gm("shards", "failing").out(), out -> out.contains("keeps failing"));
+        await().atMost(Nodes.LIMIT)
+                .until(() -> gm("shards", "failing").out(), out -> out.contains("2 shards keep failing"));
         awaitCommands(commands(group, "good"), "good", 2);
 
         assertThat(gm("shards", "failing").out())
-                .contains("2 of 2 shards owned\n", "FAILED HERE")
+                .contains("2 of 2 shards owned\n", "2 shards have failed and moved", "FAILED HERE")
                 .containsPattern("\\nbad .* 0 .*0-1\\n");
     }
 
