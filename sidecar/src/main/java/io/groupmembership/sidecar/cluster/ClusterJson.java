@@ -91,7 +91,7 @@ public final class ClusterJson {
         return lease;
     }
 
-    private static JoinResponse.Lease lease(JsonFields fields, String prefix) {
+    private static JoinResponse.Lease lease(JsonFields fields, String prefix) throws IOException {
         return new JoinResponse.Lease(
                 fields.number(prefix + "intervalMillis").orElse(0L),
                 fields.number(prefix + "misses").orElse(0L).intValue());

@@ -31,24 +31,39 @@ final class JsonFields {
         for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             JsonToken token = json.nextToken();
             if (token == JsonToken.START_OBJECT && prefix.isEmpty()) {
+                values.put(name, token);
                 read(json, name + ".");
-            } else if (token == JsonToken.VALUE_STRING) {
-                values.put(prefix + name, json.getText());
-            } else if (token == JsonToken.VALUE_NUMBER_INT || token == JsonToken.VALUE_TRUE) {
-                values.put(prefix + name, json.getValueAsLong());
+            } else if (token != JsonToken.VALUE_NULL) {
+                values.put(
+                        prefix + name,
+                        switch (token) {
+                            case VALUE_STRING -> json.getText();
+                            case VALUE_NUMBER_INT -> json.getLongValue();
+                            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+                            default -> token;
+                        });
             }
             json.skipChildren();
             ClusterJson.expect(values.size() <= MAX_FIELDS);
         }
     }
 
-    /** Empty if it is missing, or no text. */
-    Optional<String> text(String name) {
-        return values.get(name) instanceof String text ? Optional.of(text) : Optional.empty();
+    Optional<String> text(String name) throws IOException {
+        return value(name, String.class);
     }
 
-    /** Likewise, with 1 for true. */
-    Optional<Long> number(String name) {
-        return values.get(name) instanceof Long number ? Optional.of(number) : Optional.empty();
+    Optional<Long> number(String name) throws IOException {
+        return value(name, Long.class);
+    }
+
+    boolean isTrue(String name) throws IOException {
+        return value(name, Boolean.class).orElse(false);
+    }
+
+    /** Empty if it is missing or null. Fails if it has another type. */
+    private <T> Optional<T> value(String name, Class<T> type) throws IOException {
+        Object value = values.get(name);
+        ClusterJson.expect(value == null || type.isInstance(value));
+        return Optional.ofNullable(value).map(type::cast);
     }
 }

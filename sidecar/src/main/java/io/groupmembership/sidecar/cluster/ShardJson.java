@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 
 /** The JSON that an agent exchanges about shards. */
 public final class ShardJson {
@@ -56,20 +55,22 @@ public final class ShardJson {
         return entries(
                 json,
                 (shard, fields) -> new ShardFailure(
-                        shard,
-                        fields.number("exitCode").orElse(0L).intValue(),
-                        fields.number("avoided").isPresent()));
+                        shard, fields.number("exitCode").orElse(0L).intValue(), fields.isTrue("avoided")));
+    }
+
+    private interface EntryReader<T> {
+        T read(int shard, JsonFields fields) throws IOException;
     }
 
     /** Reads an array of objects that name a shard. */
-    private static <T> List<T> entries(JsonParser json, BiFunction<Integer, JsonFields, T> entry) throws IOException {
+    private static <T> List<T> entries(JsonParser json, EntryReader<T> entry) throws IOException {
         ClusterJson.expect(json.currentToken() == JsonToken.START_ARRAY);
         List<T> entries = new ArrayList<>();
         while (json.nextToken() == JsonToken.START_OBJECT) {
             JsonFields fields = new JsonFields(json);
             long shard = fields.number("shard").orElse(-1L);
             ClusterJson.expect(shard >= 0 && shard < Limits.SHARDS && entries.size() < Limits.SHARDS);
-            entries.add(entry.apply((int) shard, fields));
+            entries.add(entry.read((int) shard, fields));
         }
         return entries;
     }

@@ -1,12 +1,40 @@
 package io.groupmembership.sidecar.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.groupmembership.protocol.api.JoinRequest;
+import io.groupmembership.protocol.api.JoinResponse;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterJsonTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"incarnation\":true",
+                "\"monitor\":7",
+                "\"monitor\":{}",
+                "\"lease\":{\"misses\":\"3\"}",
+                "\"lease\":{\"intervalMillis\":0.5}",
+                "\"heartbeat\":{\"key\":[]}"
+            })
+    void anAnswerWithAFieldOfTheWrongTypeIsRefused(String field) throws IOException {
+        assertThat(answerWith("\"later\":[0.5],\"heartbeat\":{\"key\":null}").incarnation())
+                .isEqualTo(5);
+        assertThatIOException().isThrownBy(() -> answerWith(field));
+    }
+
+    private static JoinResponse answerWith(String fields) throws IOException {
+        String json = "{\"incarnation\":5,\"view\":2," + fields + "}";
+        return ClusterJson.joinResponse(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
+    }
+
     @Test
     void aJoinHasEveryFieldThatIsSet() {
         assertThat(ClusterJson.joinRequest(

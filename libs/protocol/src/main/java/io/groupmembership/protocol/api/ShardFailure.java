@@ -9,4 +9,6 @@ package io.groupmembership.protocol.api;
 public record ShardFailure(int shard, int exitCode, boolean avoided) {
     /** For each member. */
     public static final int MAX = 256;
+
+    public static final int LAST_EXIT_CODE = 255;
 }

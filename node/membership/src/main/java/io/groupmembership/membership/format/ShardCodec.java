@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 /** The encoding of moves, grants and failures. */
 public final class ShardCodec {
     private static final int LAST_SHARD = Limits.SHARDS - 1;
-    private static final int LAST_EXIT_CODE = 255;
 
     private ShardCodec() {}
 
@@ -49,7 +48,7 @@ public final class ShardCodec {
     public static void writeFailures(WireWriter out, List<ShardFailure> failures) {
         out.putSize(failures.size(), ShardFailure.MAX);
         failures.forEach(one -> out.putSize(one.shard(), LAST_SHARD)
-                .putSize(one.exitCode(), LAST_EXIT_CODE)
+                .putSize(one.exitCode(), ShardFailure.LAST_EXIT_CODE)
                 .putBoolean(one.avoided()));
     }
 
@@ -57,7 +56,8 @@ public final class ShardCodec {
         return readList(
                 in,
                 ShardFailure.MAX,
-                () -> new ShardFailure(in.getSize(LAST_SHARD), in.getSize(LAST_EXIT_CODE), in.getBoolean()));
+                () -> new ShardFailure(
+                        in.getSize(LAST_SHARD), in.getSize(ShardFailure.LAST_EXIT_CODE), in.getBoolean()));
     }
 
     private static <T> List<T> readList(WireReader in, Supplier<T> item) {

@@ -229,7 +229,7 @@ public class ShardsResource {
             }
             ShardFailure failure = new ShardFailure(
                     upTo(field + ".shard", one.shard(), Limits.SHARDS - 1),
-                    upTo(field + ".exitCode", one.exitCode(), 255),
+                    upTo(field + ".exitCode", one.exitCode(), ShardFailure.LAST_EXIT_CODE),
                     Boolean.TRUE.equals(one.avoided()));
             if (failures.put(failure.shard(), failure) != null) {
                 throw Problems.invalidField(field + ".shard", "is listed twice");

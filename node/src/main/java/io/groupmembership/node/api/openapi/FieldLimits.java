@@ -70,7 +70,7 @@ public final class FieldLimits {
         range(in(in(schemas, "ShardReport").getProperties(), "capacity"), 0, Limits.SHARDS);
         range(in(in(schemas, "Released").getProperties(), "shard"), 0, Limits.SHARDS - 1);
         range(in(in(schemas, "FailedShard").getProperties(), "shard"), 0, Limits.SHARDS - 1);
-        range(in(in(schemas, "FailedShard").getProperties(), "exitCode"), 0, 255);
+        range(in(in(schemas, "FailedShard").getProperties(), "exitCode"), 0, ShardFailure.LAST_EXIT_CODE);
         in(in(schemas, "ShardReport").getProperties(), "failures").setMaxItems(ShardFailure.MAX);
         in(in(schemas, "Released").getProperties(), "token").setMinimum(BigDecimal.ONE);
         api.getPaths()
