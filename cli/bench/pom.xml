@@ -7,6 +7,8 @@
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-cli</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-sidecar</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-agent-rules</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -134,7 +134,9 @@ public final class GmCommand implements Callable<Integer> {
         commands.put(
                 "bench",
                 () -> elsewhere(
-                        invocation, "bench", "Measure a cluster: joins, reads, fan-out, many members, disk use."));
+                        invocation,
+                        "bench",
+                        "Measure a cluster: joins, reads, fan-out, agents, many members, disk use."));
         commands.put("completion", () -> new CompletionCommand(invocation));
         commands.put("help", () -> elsewhere(invocation, "help", "Show the help of a command: gm help kv put."));
         commands.put("version", () -> new VersionCommand(invocation));

@@ -10,11 +10,11 @@ import picocli.CommandLine.Spec;
 /** The load tool. */
 @Command(
         name = "bench",
-        description = "Measure a cluster: joins, reads, fan-out, many members, disk use.",
+        description = "Measure a cluster: joins, reads, fan-out, agents, many members, disk use.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Creates members in groups named bench-..., with one heartbeat a minute, which this program answers.",
+            "Creates members in groups named bench-..., whose heartbeats this program answers.",
             "They are removed at the end, except those of fill."
         })
 public final class BenchCommand implements Runnable {
@@ -29,12 +29,13 @@ public final class BenchCommand implements Runnable {
                 .addSubcommand(new BenchJoinsCommand(invocation))
                 .addSubcommand(new BenchReadsCommand(invocation))
                 .addSubcommand(new BenchWatchCommand(invocation))
+                .addSubcommand(new BenchAgentsCommand(invocation))
                 .addSubcommand(new BenchFillCommand(invocation))
                 .addSubcommand(new BenchChurnCommand(invocation));
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing one of: joins, reads, watch, fill, churn");
+        throw new ParameterException(spec.commandLine(), "Missing one of: joins, reads, watch, agents, fill, churn");
     }
 }

@@ -7,6 +7,8 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.EvidenceRequest;
+import io.groupmembership.protocol.api.JoinRequest;
+import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.View;
@@ -35,7 +37,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
     /** The most ended members that nodes accept in one request. */
     private static final int ENDED_AT_ONCE = 1_000;
 
-    private static final String NAMESPACE = "default";
+    static final String NAMESPACE = "default";
 
     /** Sets the group's policy; the first join creates the group. */
     static BenchGroup make(ApiClient client, String heartbeatAddress) {
@@ -94,6 +96,25 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
     /** Reads the view, linearizably. */
     View view(ApiClient client) {
         return Json.read(Refusal.orAnswer(client.send(Request.get(path()))).body(), View.class);
+    }
+
+    /** Joins a member without an agent. */
+    Crowd.Member join(String memberId, ApiClient client, MemberKeys keys) {
+        JoinRequest join = new JoinRequest(
+                memberId,
+                "127.0.0.1:9",
+                "udp",
+                heartbeatAddress,
+                UUID.randomUUID().toString(),
+                null,
+                null,
+                null);
+        byte[] answer = Refusal.orAnswer(client.send(Request.write("POST", path() + "/members", Json.write(join))))
+                .body();
+        keys.learn(answer, answer.length);
+        String own = ApiPath.member(NAMESPACE, name, memberId) + "?incarnation="
+                + Json.read(answer, JoinResponse.class).incarnation();
+        return () -> Refusal.orAnswer(client.send(Request.write("DELETE", own, null)));
     }
 
     /** One join; its slots are the request's number (in the idempotency key) and the member's number, twice. */

@@ -7,6 +7,7 @@ import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
 import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,12 +19,16 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the heartbeats of all the load tool's members, so that none is removed while it runs: pings and probes with
- * an authentic seal. It has no lease of its own, so it needs neither confirmations nor the order of pings.
+ * Answers the heartbeats of all the load tool's members, so that none is removed while it runs. Agents get their
+ * datagrams. For other members it answers pings and probes with an authentic seal: they have no lease of their own, so
+ * they need neither confirmations nor the order of pings.
  */
 final class HeartbeatResponder implements AutoCloseable {
     /** Waking up for each ping would take processor time from the nodes, which real members on other machines don't. */
@@ -32,6 +37,12 @@ final class HeartbeatResponder implements AutoCloseable {
     private final DatagramChannel channel;
     private final Selector selector = Selector.open();
     private final MemberKeys keys = new MemberKeys();
+
+    /** By the hash of the member's name. */
+    private final Map<Long, MemberAnswers> agents = new ConcurrentHashMap<>();
+
+    /** As in the agent, a first ping that has overtaken the answer to the join waits for it. */
+    private final Map<Long, Runnable> earlyPings = new ConcurrentHashMap<>();
 
     /** Listens on the address that leads to this node, because nodes refuse loopback from another machine. */
     HeartbeatResponder(URI node) throws IOException {
@@ -62,6 +73,33 @@ final class HeartbeatResponder implements AutoCloseable {
         return keys;
     }
 
+    void add(long memberHash, MemberAnswers agent) {
+        agents.put(memberHash, agent);
+        agent.onAdoption(
+                () -> Optional.ofNullable(earlyPings.remove(memberHash)).ifPresent(Runnable::run));
+    }
+
+    void remove(long memberHash) {
+        agents.remove(memberHash);
+        earlyPings.remove(memberHash);
+    }
+
+    private void pass(MemberAnswers agent, Datagram asked, SocketAddress node) {
+        if (agent.isEarly(asked)) {
+            Datagram kept = new Datagram();
+            kept.toReceive().put(asked.toSend());
+            earlyPings.put(asked.memberHash(), () -> pass(agent, kept, node));
+        }
+        Datagram answer = new Datagram();
+        try {
+            if (agent.receiveByUdp(asked, answer, node)) {
+                channel.send(answer.toSend(), node);
+            }
+        } catch (IOException e) {
+            // treat it as a lost datagram
+        }
+    }
+
     private void answer() {
         BootClock clock = BootClock.system();
         DatagramSeal seal = new DatagramSeal();
@@ -74,6 +112,11 @@ final class HeartbeatResponder implements AutoCloseable {
                 if (node == null) {
                     LockSupport.parkNanos(GATHERING_NANOS);
                     selector.select(_ -> {});
+                    continue;
+                }
+                MemberAnswers agent = asked.isWellFormed() ? agents.get(asked.memberHash()) : null;
+                if (agent != null) {
+                    pass(agent, asked, node);
                     continue;
                 }
                 HeartbeatKey key = keyOf(asked);

@@ -14,7 +14,7 @@ final class ArchitectureTest {
             .importPackages("io.groupmembership.bench");
 
     @Test
-    void theLoadToolDependsOnlyOnTheCliAndTheProtocol() {
+    void theLoadToolDependsOnlyOnTheCliTheAgentAndTheProtocol() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -23,6 +23,7 @@ final class ArchitectureTest {
                         "io.groupmembership.cli..",
                         "io.groupmembership.client.http",
                         "io.groupmembership.protocol..",
+                        "io.groupmembership.sidecar..",
                         "java..",
                         "com.sun.net.httpserver..",
                         "picocli..",

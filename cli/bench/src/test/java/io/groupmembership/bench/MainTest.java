@@ -28,7 +28,7 @@ final class MainTest {
     void wrongUsageIsOneLine() {
         assertThat(run("bench")).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .isEqualTo("error: Missing one of: joins, reads, watch, fill, churn: see gm bench --help\n");
+                .isEqualTo("error: Missing one of: joins, reads, watch, agents, fill, churn: see gm bench --help\n");
     }
 
     @Test

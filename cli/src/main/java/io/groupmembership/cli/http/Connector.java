@@ -82,6 +82,14 @@ public final class Connector implements Transport {
         return URI.create(scheme() + "://" + place);
     }
 
+    public Optional<TlsFiles> files() {
+        return files;
+    }
+
+    public Optional<String> serverName() {
+        return serverName;
+    }
+
     String scheme() {
         return files.isPresent() ? "https" : "http";
     }

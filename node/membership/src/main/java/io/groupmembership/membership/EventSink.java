@@ -42,6 +42,14 @@ public interface EventSink {
      */
     default void shardsChanged(GroupKey group, Set<Long> incarnations) {}
 
+    /**
+     * The {@code OwnState} of these members has changed in more than the view's number. That of a member that has left
+     * is only reported by {@link #gone}.
+     *
+     * @param position of the log entry, as in {@link ViewChange}
+     */
+    default void concerned(Set<Long> incarnations, long position) {}
+
     default void policyChanged(GroupKey group, GroupPolicy policy) {}
 
     /**

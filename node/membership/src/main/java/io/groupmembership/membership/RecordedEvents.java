@@ -49,6 +49,11 @@ public class RecordedEvents implements EventSink {
     }
 
     @Override
+    public void concerned(Set<Long> incarnations, long position) {
+        events.add(sink -> sink.concerned(incarnations, position));
+    }
+
+    @Override
     public void policyChanged(GroupKey group, GroupPolicy policy) {
         events.add(sink -> sink.policyChanged(group, policy));
     }

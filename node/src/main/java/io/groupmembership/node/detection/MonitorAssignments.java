@@ -12,6 +12,8 @@ import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Makes the detector monitor the members that the replicated state assigns to this node. */
 public final class MonitorAssignments implements StateListener {
@@ -37,6 +39,9 @@ public final class MonitorAssignments implements StateListener {
                 (group, member) -> mine.add(
                         MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())));
         detector.retainOnly(mine);
+        // the changes up to here are unknown
+        detector.concerned(
+                mine.stream().map(MonitoredMember::incarnation).collect(Collectors.toSet()), state.position());
         tellNodes(state);
     }
 
@@ -100,6 +105,11 @@ public final class MonitorAssignments implements StateListener {
     @Override
     public void viewChanged(ViewChange change) {
         detector.viewChanged(change.group(), change.view());
+    }
+
+    @Override
+    public void concerned(Set<Long> incarnations, long position) {
+        detector.concerned(incarnations, position);
     }
 
     @Override

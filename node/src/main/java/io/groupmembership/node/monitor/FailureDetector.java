@@ -7,6 +7,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Monitors members, and reports which of them are gone.
@@ -33,6 +34,9 @@ public interface FailureDetector extends AutoCloseable {
 
     /** Sets the number of the group's view, which each ping to its members contains. */
     void viewChanged(GroupKey group, long view);
+
+    /** Sets the position at which the own state of these members has last changed, which pings contain too. */
+    void concerned(Set<Long> incarnations, long position);
 
     void policyChanged(GroupKey group, GroupPolicy policy);
 

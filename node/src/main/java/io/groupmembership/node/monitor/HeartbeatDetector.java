@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -170,7 +171,7 @@ public final class HeartbeatDetector implements FailureDetector {
                         // random, because otherwise the members of a batch would always be pinged in one burst
                         member -> random.nextLong(member.intervalNanos())));
         probing = new Probing(wire, timers);
-        changes = new TakenChanges(heartbeats.monitor(), groups);
+        changes = new TakenChanges(heartbeats.monitor(), groups, heartbeats.concerns);
         onReady = key -> {
             if (!key.equals(acks)) {
                 connections.ready(key);
@@ -232,6 +233,11 @@ public final class HeartbeatDetector implements FailureDetector {
     @Override
     public void viewChanged(GroupKey group, long view) {
         pending.viewChanged(group, view);
+    }
+
+    @Override
+    public void concerned(Set<Long> incarnations, long position) {
+        pending.concerned(incarnations, position);
     }
 
     @Override

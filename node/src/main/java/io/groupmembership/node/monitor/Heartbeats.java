@@ -3,6 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -21,6 +22,8 @@ import java.util.function.LongSupplier;
  * others. Used only on the event loop.
  */
 final class Heartbeats implements MonitorActions {
+    final Concerns concerns = new Concerns();
+
     private final Wire wire;
     private final LongSupplier clock;
     private final HostResolver hosts;

@@ -135,7 +135,12 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     private void bePing(HeartbeatKey key, long sequence) {
         wire.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view, (int)
                 TimeUnit.NANOSECONDS.toMillis(partNanos()));
+        complete();
+    }
+
+    private void complete() {
         wire.out().setSeat(seat());
+        wire.out().setOwnPosition(heartbeats.concerns.positionOf(incarnation()));
     }
 
     /**
@@ -153,7 +158,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
                         group.view,
                         (int) TimeUnit.NANOSECONDS.toMillis(leaseNanos),
                         ackSentNanos);
-        wire.out().setSeat(seat());
+        complete();
         switch (by) {
             case TCP -> {
                 if (wire.sendByTcp(key, line)) {

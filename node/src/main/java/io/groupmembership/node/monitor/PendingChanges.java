@@ -3,6 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.membership.detection.MonitoredMember;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -48,6 +50,7 @@ final class PendingChanges {
     private Map<GroupKey, GroupPolicy> policies = new LinkedHashMap<>();
     private List<Long> nonces = new ArrayList<>();
     private List<NodeRecord> liveNodes = List.of();
+    private final Concerns concerns = new Concerns();
     private boolean closed;
 
     void monitor(MonitoredMember member) {
@@ -94,6 +97,24 @@ final class PendingChanges {
             if (!closed) {
                 views.put(group, view);
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void concerned(Set<Long> incarnations, long position) {
+        lock.lock();
+        try {
+            incarnations.forEach(incarnation -> concerns.add(incarnation, position));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void moveConcernsTo(Concerns ofLoop) {
+        lock.lock();
+        try {
+            concerns.moveTo(ofLoop);
         } finally {
             lock.unlock();
         }

@@ -1,6 +1,7 @@
 package io.groupmembership.node.monitor;
 
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.node.monitor.PendingChanges.Changes;
@@ -18,13 +19,15 @@ import java.util.function.LongSupplier;
 final class TakenChanges {
     private final NodeMonitor monitor;
     private final ViewNumbers groups;
+    private final Concerns concerns;
     private List<NodeRecord> liveNodes = List.of();
     private Changes taken = Changes.NONE;
     private Iterator<Map.Entry<Long, Optional<MonitoredMember>>> inHand = Collections.emptyIterator();
 
-    TakenChanges(NodeMonitor monitor, ViewNumbers groups) {
+    TakenChanges(NodeMonitor monitor, ViewNumbers groups, Concerns concerns) {
         this.monitor = monitor;
         this.groups = groups;
+        this.concerns = concerns;
     }
 
     /**
@@ -34,6 +37,7 @@ final class TakenChanges {
      * @return whether some are left for the next pass
      */
     boolean apply(PendingChanges pending, int most, LongSupplier clock) {
+        pending.moveConcernsTo(concerns);
         if (!inHand.hasNext()) {
             taken = pending.take();
         }

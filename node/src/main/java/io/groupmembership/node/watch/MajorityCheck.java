@@ -27,7 +27,7 @@ class MajorityCheck implements StateListener {
     private final Replica replica;
     private final FanOut fanOut;
     private final KeyWatchers keyWatchers;
-    private final ShardWatchers shardWatchers;
+    private final MemberWatchers memberWatchers;
     private final WatchStats stats;
     private final MajorityContact contact;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
@@ -40,13 +40,13 @@ class MajorityCheck implements StateListener {
             Replica replica,
             FanOut fanOut,
             KeyWatchers keyWatchers,
-            ShardWatchers shardWatchers,
+            MemberWatchers memberWatchers,
             WatchStats stats,
             NodeSettings settings) {
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
-        this.shardWatchers = shardWatchers;
+        this.memberWatchers = memberWatchers;
         this.stats = stats;
         this.contact = new MajorityContact(settings.electionTimeout());
     }
@@ -116,7 +116,7 @@ class MajorityCheck implements StateListener {
                 contact.limit().toMillis());
         fanOut.cutOff();
         keyWatchers.cutOff();
-        shardWatchers.endAll(refusal());
+        memberWatchers.endAll(refusal());
     }
 
     @PreDestroy

@@ -13,6 +13,7 @@ import io.groupmembership.node.http.Answers;
 import io.groupmembership.node.http.Connections;
 import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.http.Incarnations;
+import io.groupmembership.node.http.Instances;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
@@ -33,9 +34,10 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
- * The streams: {@code GET /v1/watch}, the shards of a member, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
+ * The streams: {@code GET /v1/watch}, the state or the shards of a member, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
  * stream is an endless answer; between events it costs its connection and one small object.
  */
 @ApplicationScoped
@@ -46,7 +48,7 @@ public class WatchRoutes {
     private final Replica replica;
     private final FanOut fanOut;
     private final KeyWatchers keyWatchers;
-    private final ShardWatchers shardWatchers;
+    private final MemberWatchers memberWatchers;
     private final MajorityCheck majority;
     private final WatchStats stats;
     private final AccessGuard guard;
@@ -58,7 +60,7 @@ public class WatchRoutes {
             Replica replica,
             FanOut fanOut,
             KeyWatchers keyWatchers,
-            ShardWatchers shardWatchers,
+            MemberWatchers memberWatchers,
             MajorityCheck majority,
             WatchStats stats,
             AccessGuard guard,
@@ -71,7 +73,7 @@ public class WatchRoutes {
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
-        this.shardWatchers = shardWatchers;
+        this.memberWatchers = memberWatchers;
         this.majority = majority;
         this.stats = stats;
         this.mostWatchers =
@@ -105,7 +107,16 @@ public class WatchRoutes {
     private void watchGroup(RoutingContext http) {
         GroupKey group = ResourceNames.group(http.pathParam("namespace"), http.pathParam("group"));
         MetadataFilter filter = MetadataFilter.of(http);
-        watch(http, filter.selectsEveryone() ? new Watched.Group(group) : new Watched.Selection(group, filter));
+        Optional<UUID> instance = Instances.parameter(http);
+        if (instance.isEmpty()) {
+            watch(http, filter.selectsEveryone() ? new Watched.Group(group) : new Watched.Selection(group, filter));
+        } else if (filter.selectsEveryone()) {
+            String memberId = QueryParameters.single(http, "memberId")
+                    .orElseThrow(() -> Problems.invalidParameter("memberId", "is required with instance"));
+            watchMember(http, group, memberId, instance);
+        } else {
+            throw Problems.invalidParameter(MetadataFilter.PARAMETER, "can't be combined with instance");
+        }
     }
 
     private void watchEverything(RoutingContext http) {
@@ -182,20 +193,27 @@ public class WatchRoutes {
     }
 
     private void watchShards(RoutingContext http) {
+        GroupKey group = ResourceNames.group(http.pathParam("namespace"), http.pathParam("group"));
+        watchMember(http, group, http.pathParam("memberId"), Optional.empty());
+    }
+
+    /** Only the member's agent knows its instance, so the right to watch the group is enough to end its other stream. */
+    private void watchMember(RoutingContext http, GroupKey group, String memberId, Optional<UUID> instance) {
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
-        ShardWatchers.ShardWatcher watcher = new ShardWatchers.ShardWatcher(
+        MemberWatchers.MemberWatcher watcher = new MemberWatchers.MemberWatcher(
                 new EventResponse(http, context),
-                ResourceNames.group(http.pathParam("namespace"), http.pathParam("group")),
-                ResourceNames.memberId(http.pathParam("memberId")),
-                Incarnations.required(http));
+                group,
+                ResourceNames.memberId(memberId),
+                Incarnations.required(http),
+                instance);
         boolean stale = Reads.isStale(http);
         takePlace(http, stale);
-        Runnable end = () -> shardWatchers.end(watcher, Problems.unavailable("the stream has ended"));
+        Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
         endWhenWithdrawn(http, end);
         (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
-                .onSuccess(_ -> shardWatchers.begin(watcher))
-                .onFailure(failure -> shardWatchers.end(watcher, failure));
+                .onSuccess(_ -> memberWatchers.begin(watcher))
+                .onFailure(failure -> memberWatchers.end(watcher, failure));
     }
 
     /** Throws a problem if this node can't serve another stream now. */

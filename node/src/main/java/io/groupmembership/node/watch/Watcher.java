@@ -40,8 +40,6 @@ final class Watcher {
     private final Watched watched;
     private final boolean stale;
     private final WatcherLoop loop;
-    /** Its index in {@link WatcherList}. */
-    int index;
 
     private State state = State.BEHIND;
     private long position;
@@ -71,20 +69,11 @@ final class Watcher {
         }
     }
 
-    /** Offers a change that was just applied. */
-    void offer(Frame frame) {
-        switch (state) {
-            case LIVE -> {
-                boolean next = watched instanceof Watched.Everything || frame.first() == position + 1;
-                if (frame.number() > position && next) {
-                    write(frame);
-                } else if (frame.number() > position) {
-                    fetch();
-                }
-            }
-            case BEHIND, FULL -> newest = Math.max(newest, frame.number());
-            case CLOSED -> {}
-        }
+    /** Offers changes that were just applied. */
+    void offer(Frames frames) {
+        newest = Math.max(newest, frames.newest());
+        write(frames);
+        goOn();
     }
 
     /**
@@ -117,11 +106,7 @@ final class Watcher {
             case CatchUpAnswer.Frames(var frames, boolean complete, long head) -> {
                 start();
                 newest = Math.max(newest, head);
-                for (int i = 0; i < frames.size() && state == State.LIVE; i++) {
-                    if (frames.get(i).number() > position) {
-                        write(frames.get(i));
-                    }
-                }
+                write(new Frames(watched, frames));
                 if (state == State.LIVE && complete) {
                     position = Math.max(position, head);
                 }
@@ -156,6 +141,12 @@ final class Watcher {
                     .putHeader("Cache-Control", "no-store")
                     .putHeader("X-Accel-Buffering", "no");
             response.write(GREETING);
+        }
+    }
+
+    private void write(Frames frames) {
+        while (state == State.LIVE && frames.after(position).isPresent()) {
+            write(frames.after(position).orElseThrow());
         }
     }
 

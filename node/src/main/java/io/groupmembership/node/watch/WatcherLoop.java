@@ -5,12 +5,17 @@ import io.groupmembership.node.http.SharedBuffers;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.watch.FanOut.EncodedEntry;
 import io.vertx.core.Context;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The watchers of one event loop. {@link #offer} and {@link #resync} are for the fan-out thread; the rest happens on
@@ -20,14 +25,22 @@ final class WatcherLoop {
     private static final int FEED_CAPACITY = 512;
     private static final long FEED_BYTES = 1024 * 1024;
 
+    /** Netty looks at the clock only after 64 tasks, and reads no request before that. */
+    private static final int SLICE = 8;
+
     private final Context context;
     private final CatchUps catchUps;
     private final WatchStats stats;
     private final Interest interest;
     private final SharedBuffers buffers;
-    private final Map<Watched, WatcherList> watchers = new HashMap<>();
+    private final Map<Watched, Set<Watcher>> watchers = new HashMap<>();
     private final BoundedFeed<EncodedEntry> feed = new BoundedFeed<>(FEED_CAPACITY, FEED_BYTES);
     private final AtomicBoolean woken = new AtomicBoolean();
+
+    /** What a slice has written. Without these, each watcher whose socket takes it at once would make a new copy. */
+    private final List<EncodedBody> held = new ArrayList<>();
+
+    private boolean isDelivering;
     private int keepAliveTick;
 
     WatcherLoop(Context context, CatchUps catchUps, WatchStats stats, Interest interest, SharedBuffers buffers) {
@@ -65,21 +78,43 @@ final class WatcherLoop {
 
     private void deliver() {
         woken.set(false);
+        if (isDelivering) {
+            return;
+        }
         List<EncodedEntry> entries = new ArrayList<>();
         boolean lost = feed.drainTo(entries);
-        for (EncodedEntry entry : entries) {
-            entry.frames().forEach((watched, frame) -> {
-                WatcherList list = watchers.get(watched);
-                if (list != null) {
-                    // held meanwhile, or each watcher whose socket takes it at once would make a new copy
-                    Optional<EncodedBody> held = share(watched, frame);
-                    list.forEach(watcher -> watcher.offer(frame));
-                    held.ifPresent(EncodedBody::release);
-                }
-            });
-        }
+        Map<Watched, List<Frame>> waiting = new HashMap<>();
+        entries.forEach(entry -> entry.frames()
+                .forEach((watched, frame) ->
+                        waiting.computeIfAbsent(watched, _ -> new ArrayList<>()).add(frame)));
+        Queue<Runnable> offers = new ArrayDeque<>();
+        waiting.forEach((watched, list) -> {
+            Frames frames = new Frames(watched, list);
+            watchers.getOrDefault(watched, Set.of()).forEach(watcher -> offers.add(() -> watcher.offer(frames)));
+        });
         if (lost) {
-            forEach(Watcher::resync);
+            forEach(watcher -> offers.add(watcher::resync));
+        }
+        if (!offers.isEmpty()) {
+            isDelivering = true;
+            deliverSlice(offers);
+        }
+    }
+
+    /** Other work of the loop comes between two slices, and later changes gather for the next delivery. */
+    private void deliverSlice(Queue<Runnable> offers) {
+        context.runOnContext(_ -> {
+            held.forEach(EncodedBody::release);
+            held.clear();
+            if (offers.isEmpty()) {
+                isDelivering = false;
+                deliver();
+            } else {
+                deliverSlice(offers);
+            }
+        });
+        for (int done = 0; done < SLICE && !offers.isEmpty(); done++) {
+            offers.remove().run();
         }
     }
 
@@ -87,8 +122,12 @@ final class WatcherLoop {
     Optional<EncodedBody> share(Watched watched, Frame frame) {
         record Key(Watched watched, long first, long number, int events) {}
         try {
-            return Optional.of(
-                    buffers.share(new Key(watched, frame.first(), frame.number(), frame.events()), frame.bytes()));
+            EncodedBody body =
+                    buffers.share(new Key(watched, frame.first(), frame.number(), frame.events()), frame.bytes());
+            if (isDelivering) {
+                held.add(body.another());
+            }
+            return Optional.of(body);
         } catch (OverloadedException e) {
             return Optional.empty();
         }
@@ -100,12 +139,11 @@ final class WatcherLoop {
      */
     void add(Watcher watcher) {
         interest.add(watcher.watched());
-        watchers.computeIfAbsent(watcher.watched(), watched -> new WatcherList())
-                .add(watcher);
+        watchers.computeIfAbsent(watcher.watched(), watched -> new HashSet<>()).add(watcher);
     }
 
     void remove(Watcher watcher) {
-        WatcherList list = watchers.get(watcher.watched());
+        Set<Watcher> list = watchers.get(watcher.watched());
         if (list != null) {
             list.remove(watcher);
             if (list.isEmpty()) {
@@ -138,8 +176,8 @@ final class WatcherLoop {
         context.runOnContext(ending -> forEach(Watcher::cutOff));
     }
 
-    private void forEach(java.util.function.Consumer<Watcher> visitor) {
-        List.copyOf(watchers.values()).forEach(list -> list.forEach(visitor));
+    private void forEach(Consumer<Watcher> visitor) {
+        watchers.values().stream().flatMap(Set::stream).toList().forEach(visitor);
     }
 
     /**

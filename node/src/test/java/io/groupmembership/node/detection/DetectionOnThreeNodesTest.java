@@ -352,6 +352,9 @@ class DetectionOnThreeNodesTest {
         public void forget(long incarnation) {}
 
         @Override
+        public void concerned(Set<Long> incarnations, long position) {}
+
+        @Override
         public void retainOnly(Collection<MonitoredMember> members) {}
 
         @Override

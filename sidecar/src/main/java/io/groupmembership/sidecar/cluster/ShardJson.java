@@ -17,27 +17,33 @@ import java.util.List;
 public final class ShardJson {
     private ShardJson() {}
 
-    /** Reads an event of the member's stream. */
+    /** Reads an event of an older node's stream of lists. */
     public static ShardList list(InputStream data) throws IOException {
+        try (JsonParser json = ClusterJson.parser(data)) {
+            json.nextToken();
+            return list(json);
+        }
+    }
+
+    /** Reads the object at which the parser stands. */
+    static ShardList list(JsonParser json) throws IOException {
         long position = -1;
         int count = 0;
         int capacity = 0;
         List<Grant> kept = List.of();
         List<Grant> recalled = List.of();
         List<ShardFailure> failures = null;
-        try (JsonParser json = ClusterJson.parser(data)) {
-            ClusterJson.expect(json.nextToken() == JsonToken.START_OBJECT);
-            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-                json.nextToken();
-                switch (field) {
-                    case "position" -> position = ClusterJson.number(json);
-                    case "count" -> count = json.getIntValue();
-                    case "capacity" -> capacity = json.getIntValue();
-                    case "kept" -> kept = grants(json);
-                    case "recalled" -> recalled = grants(json);
-                    case "failures" -> failures = json.currentToken() == JsonToken.VALUE_NULL ? null : failures(json);
-                    default -> json.skipChildren();
-                }
+        ClusterJson.expect(json.currentToken() == JsonToken.START_OBJECT);
+        for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+            json.nextToken();
+            switch (field) {
+                case "position" -> position = ClusterJson.number(json);
+                case "count" -> count = json.getIntValue();
+                case "capacity" -> capacity = json.getIntValue();
+                case "kept" -> kept = grants(json);
+                case "recalled" -> recalled = grants(json);
+                case "failures" -> failures = json.currentToken() == JsonToken.VALUE_NULL ? null : failures(json);
+                default -> json.skipChildren();
             }
         }
         ClusterJson.expect(position >= 0);

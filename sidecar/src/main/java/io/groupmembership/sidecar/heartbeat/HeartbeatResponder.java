@@ -1,7 +1,6 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.heartbeat.Datagram;
-import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers.ReturnPath;
 import java.io.Closeable;
 import java.io.IOException;
@@ -178,7 +177,7 @@ public final class HeartbeatResponder implements Closeable {
     }
 
     private void answer(Datagram received, SocketAddress from) throws IOException {
-        if (answers.receive(received, out, new ReturnPath.Udp(from)) == Fate.ANSWERED) {
+        if (answers.receiveByUdp(received, out, from)) {
             channel.send(out.toSend(), from);
         }
     }

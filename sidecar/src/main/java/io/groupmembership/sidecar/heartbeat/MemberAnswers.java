@@ -80,12 +80,12 @@ public final class MemberAnswers implements Heartbeats {
     }
 
     /** @param listener must not block */
-    void onAdoption(Runnable listener) {
+    public void onAdoption(Runnable listener) {
         board.tell(_ -> adopted = listener);
     }
 
     /** Whether this is a ping for an incarnation that the answer to a join may still bring. */
-    boolean isEarly(Datagram received) {
+    public boolean isEarly(Datagram received) {
         return received.isWellFormed()
                 && received.type() == DatagramType.PING
                 && received.memberHash() == memberHash
@@ -100,6 +100,11 @@ public final class MemberAnswers implements Heartbeats {
 
     public HeartbeatCounts counts() {
         return counts;
+    }
+
+    /** Handles a datagram that came over UDP. Returns whether to send the answer back. */
+    public boolean receiveByUdp(Datagram received, Datagram answer, SocketAddress sender) {
+        return receive(received, answer, new ReturnPath.Udp(sender)) == Fate.ANSWERED;
     }
 
     /** @param answer receives the sealed answer, if there is one */
@@ -148,7 +153,8 @@ public final class MemberAnswers implements Heartbeats {
             LastAck last = lastAcks.get(ping.seat());
             last.datagram.beAgain(answer, number, nowNanos);
             last.path = from;
-            agent.heardOf(ping.incarnation(), ping.view(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
+            agent.heardOf(
+                    ping.incarnation(), ping.view(), ping.ownPosition(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
         }
         return fate;
     }
@@ -210,7 +216,7 @@ public final class MemberAnswers implements Heartbeats {
         if (!counted) {
             return Fate.STALE;
         }
-        agent.heardOf(confirmation.incarnation(), confirmation.view(), 0);
+        agent.heardOf(confirmation.incarnation(), confirmation.view(), confirmation.ownPosition(), 0);
         agent.application()
                 .granted(
                         TimeUnit.MILLISECONDS.toNanos(confirmation.millis()),

@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.member;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.Leaving;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** The paths of a node's API for one member. Its names are valid, so they need no escaping. */
@@ -13,6 +14,11 @@ public record GroupPath(String namespace, String group, String memberId) {
 
     public String watch() {
         return view() + "?watch=true";
+    }
+
+    /** Older nodes ignore the parameters, and send the whole group's stream. */
+    String ownState(long incarnation, UUID instance) {
+        return watch() + "&memberId=" + memberId + "&incarnation=" + incarnation + "&instance=" + instance;
     }
 
     public String policy() {

@@ -1,13 +1,16 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.cluster.GroupEventJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.cluster.OwnStateJson;
 import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Following;
+import io.groupmembership.sidecar.rules.GroupEvent;
 import io.groupmembership.sidecar.rules.Joining;
 import io.groupmembership.sidecar.rules.Life;
 import java.io.IOException;
@@ -22,7 +25,7 @@ public final class Membership implements Life.Links {
     private static final Duration GOODBYE_CONNECT_LIMIT = Duration.ofMillis(300);
     private static final Duration HEAD_LIMIT = Duration.ofSeconds(10);
 
-    /** Nodes send something at least every 15 seconds. */
+    /** A group's stream has something at least every 15 seconds. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
 
     private final NodeList nodes;
@@ -112,7 +115,10 @@ public final class Membership implements Life.Links {
         Following following = errand.following();
         String after = errand.after().isPresent() ? Long.toString(errand.after().getAsLong()) : null;
         try {
-            call.send(NodeRequest.watch(path.watch(), after), CONNECT_LIMIT, HEAD_LIMIT);
+            call.send(
+                    NodeRequest.watch(path.ownState(errand.incarnation(), errand.instance()), after),
+                    CONNECT_LIMIT,
+                    HEAD_LIMIT);
             if (call.status() != 200) {
                 String why = call.node() + ": " + call.problem().detail();
                 return board.apply(_ -> following.ended(call.status(), Optional.of(why)));
@@ -120,7 +126,13 @@ public final class Membership implements Life.Links {
             call.readEvents(
                     SILENCE_LIMIT,
                     () -> board.tell(_ -> following.progressed()),
-                    (_, data) -> GroupEventJson.read(data, path.memberId(), errand.incarnation()),
+                    (type, data) -> {
+                        if (!type.equals(OwnState.EVENT)) {
+                            return GroupEventJson.read(data, path.memberId(), errand.incarnation());
+                        }
+                        call.limitEachRead(OwnState.SILENCE_LIMIT);
+                        return GroupEvent.of(OwnStateJson.read(data), path.memberId());
+                    },
                     event -> board.apply(_ -> following.received(event)));
             return board.apply(_ -> following.ended(200, Optional.empty()));
         } catch (IOException e) {

@@ -15,8 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects {@link OwnShards} to the nodes, once the application has asked for shards. One thread reads the member's
- * lists, and another sends its reports.
+ * Connects {@link OwnShards} to the nodes, once the application has asked for shards. One thread sends the member's
+ * reports, and another reads its lists from older nodes.
  *
  * <p>The stream stays with the node that the agent uses for everything else, because the stream of views finds out
  * sooner if that node is frozen.

@@ -13,7 +13,11 @@ public final class Worker implements AutoCloseable {
     private final Thread thread;
 
     public Worker(String name, Step step) {
-        thread = Thread.ofPlatform().name(name).daemon().stackSize(512 * 1024).start(() -> {
+        // the load tool runs thousands of agents on virtual threads
+        Thread.Builder kind = Thread.currentThread().isVirtual()
+                ? Thread.ofVirtual()
+                : Thread.ofPlatform().daemon().stackSize(512 * 1024);
+        thread = kind.name(name).start(() -> {
             try {
                 while (!Thread.interrupted()) {
                     step.run();

@@ -263,10 +263,46 @@ class LeadTest {
         lead(LONG);
         node.raw(": the last sign of life\n\n");
 
-        board.tell(agent -> agent.heardOf(17, 4, Duration.ofMillis(100).toNanos()));
+        board.tell(agent -> agent.heardOf(17, 4, 0, Duration.ofMillis(100).toNanos()));
 
         await().until(() -> node.watchesSeen().size() >= 2);
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("3");
+    }
+
+    private void leadByOwnState() {
+        node.event("member", 0, """
+                {"view":5,"incarnation":17,"leads":true,"drained":false,"ready":true,"leadOrder":17,"later":[{}],\
+                "reason":null,"shards":{"position":70,"count":4,"capacity":0,"kept":[],"recalled":[]}}""");
+        confirm(LONG);
+        await().until(() -> board.now().leads());
+    }
+
+    @Test
+    void theMembersOwnStreamIsReplacedOnlyIfHeartbeatsShowThatItsStateHasChanged() {
+        leadByOwnState();
+        node.raw(": the last sign of life\n\n");
+
+        board.tell(agent -> agent.heardOf(17, 9, 70, Duration.ofMillis(10).toNanos()));
+        assertThat(board.now().view()).isEqualTo(9);
+        await().during(Duration.ofMillis(300)).until(() -> node.watchesSeen().size() == 1);
+
+        board.tell(agent -> agent.heardOf(17, 9, 71, 0));
+        await().until(() -> node.watchesSeen().size() >= 2);
+    }
+
+    @Test
+    void shardsHaveAStreamOfTheirOwnOnlyAtAnOlderNode() {
+        leadByOwnState();
+        board.tell(agent -> agent.shards().ask("app", 4, -1, 0, OptionalLong.empty()));
+        await().until(() -> !node.amendments().isEmpty());
+        assertThat(node.seen("GET")).hasSize(1);
+
+        node.closeStream();
+        await().until(() -> node.watchesSeen().size() == 2);
+        assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
+        node.event("view", 5, FakeNode.change(5, "a", "b", 3, "left"));
+
+        await().until(() -> node.seen("GET").getLast().path().endsWith("/shards?incarnation=17"));
     }
 
     @Test
@@ -282,7 +318,7 @@ class LeadTest {
         lead(LONG);
         node.onJoinAdmit((1L << 40) + 18, (1L << 40) + 2);
 
-        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0));
+        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0, 0));
 
         await().until(() -> board.now().incarnation() == (1L << 40) + 18);
         assertThat(node.seen("POST")).extracting(Seen::body).hasSize(2).doesNotHaveDuplicates();

@@ -111,7 +111,7 @@ class StatusBoardTest {
         confirm(17);
         clock.advance(LEASE);
 
-        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0));
+        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0, 0));
         confirm(17);
 
         assertThat(state()).as("as a new instance").isEqualTo(MemberState.JOINING);

@@ -24,7 +24,8 @@ import java.nio.ByteBuffer;
  *  40     8   ack, answer to a probe: when the member sent it, in nanoseconds of its CLOCK_BOOTTIME; confirmation: what
  *             the ack said; else 0
  *  48     8   ping, confirmation: the number of the group's view as the monitor knows it; else 0
- *  56     8   ack, answer to a probe: the sequence of the ping or probe; else 0
+ *  56     8   ack, answer to a probe: the sequence of the ping or probe. Ping, confirmation: the position of the last
+ *             change of the member's own state, 1 if the monitor knows of none, 0 from older nodes. Probe: 0
  *  64    16   HMAC-SHA256 over bytes 0 to 63, its first 16 bytes: see {@link DatagramSeal}
  * </pre>
  *
@@ -125,6 +126,16 @@ public final class Datagram {
     /** The sequence of the ping or probe that this answers. */
     public long answeredSequence() {
         return number(56);
+    }
+
+    /** Of a ping or a confirmation. */
+    public long ownPosition() {
+        return number(56);
+    }
+
+    /** Call this after the {@code be...} method of a ping or a confirmation, which writes 0. */
+    public void setOwnPosition(long position) {
+        buffer.putLong(56, position);
     }
 
     /** @param repeatMillis the time after which the ack must be sent again, if it is not confirmed; 0 for never */

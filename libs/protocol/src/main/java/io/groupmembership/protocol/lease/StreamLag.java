@@ -1,13 +1,14 @@
 package io.groupmembership.protocol.lease;
 
 /**
- * Decides when an agent moves its stream of views to another node. A stream from a node that is frozen or cut off looks
- * like that of a quiet group, so the agent needs another sign that it is missing views.
+ * Decides when an agent moves its stream to another node. A stream from a node that is frozen or cut off looks
+ * like that of a quiet group, so the agent needs another sign that it is missing changes.
  *
- * <p>The rule: the stream is behind if a heartbeat has carried a later view number. It may be behind if the lease has
- * run out, because a removed member gets no heartbeats. If such a stream brings nothing for one interval, or for a
- * second if that is less, the agent moves. The time doubles with each move that brings no view, so that slow nodes get
- * the time to answer.
+ * <p>The rule: a stream of the member's {@link OwnState} is behind if a heartbeat has carried a later position at which
+ * that state changed. Older nodes have neither such streams nor such heartbeats. With them, a later view number is the
+ * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a stream
+ * brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each move
+ * that brings no view, so that slow nodes get the time to answer.
  *
  * <p>Not thread-safe.
  */
@@ -20,6 +21,15 @@ public class StreamLag {
 
     private long knownView;
     private long heardView;
+
+    /** 0 if the last event was about the whole group. */
+    private long knownPosition;
+
+    private long heardPosition;
+
+    /** From heartbeats without a position. */
+    private long bareView;
+
     private long behindSinceNanos;
     private long leaseEndsNanos;
     private long progressNanos;
@@ -31,12 +41,22 @@ public class StreamLag {
         this.progressNanos = nowNanos;
     }
 
-    /** @param intervalNanos between heartbeats; 0 if this one does not say */
+    /** For a heartbeat without a position. */
     public void heardOf(long view, long intervalNanos, long nowNanos) {
+        heardOf(view, 0, intervalNanos, nowNanos);
+    }
+
+    /**
+     * @param position of the last change of the member's state; 0 if this heartbeat does not say
+     * @param intervalNanos between heartbeats; 0 if this one does not say
+     */
+    public void heardOf(long view, long position, long intervalNanos, long nowNanos) {
         if (!isBehind()) {
             behindSinceNanos = nowNanos;
         }
         heardView = Math.max(heardView, view);
+        heardPosition = Math.max(heardPosition, position);
+        bareView = Math.max(bareView, position == 0 ? view : 0);
         if (intervalNanos > 0) {
             patienceNanos = Math.min(intervalNanos, SECOND_NANOS);
         }
@@ -49,9 +69,15 @@ public class StreamLag {
         leaseEndsNanos = endsNanos;
     }
 
-    /** The stream has brought a view. */
+    /** The stream has brought a view of the whole group. */
     public void reached(long view) {
+        reached(view, 0);
+    }
+
+    /** The stream has brought the member's own state. */
+    public void reached(long view, long position) {
         knownView = view;
+        knownPosition = position;
         moves = 0;
     }
 
@@ -65,9 +91,9 @@ public class StreamLag {
         progressNanos = nowNanos;
     }
 
-    /** Whether a heartbeat has shown that views are missing. */
+    /** Whether a heartbeat has shown that changes are missing. */
     public boolean isBehind() {
-        return heardView > knownView;
+        return knownPosition == 0 ? heardView > knownView : heardPosition > knownPosition || bareView > knownView;
     }
 
     /** The time until the agent moves, unless something happens before; not positive if it should move now. */

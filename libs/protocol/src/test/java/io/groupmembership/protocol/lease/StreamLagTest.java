@@ -33,6 +33,29 @@ class StreamLagTest {
     }
 
     @Test
+    void theMembersOwnStreamIsBehindOnlyIfItsStateHasChanged() {
+        lag.heardOf(9, 1, SECOND, 0);
+        assertThat(lag.isBehind()).as("a stream of views").isTrue();
+
+        lag.reached(4, 70);
+        lag.heardOf(10, 70, SECOND, 0);
+        assertThat(lag.isBehind()).isFalse();
+
+        lag.heardOf(4, 71, 5 * SECOND, 10 * SECOND);
+        assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
+        lag.reached(4, 72);
+        assertThat(lag.isBehind()).isFalse();
+    }
+
+    @Test
+    void withAnOlderMonitorAnyLaterViewMayHaveChangedTheMember() {
+        lag.reached(4, 70);
+        lag.heardOf(5, SECOND, 0);
+
+        assertThat(lag.isBehind()).isTrue();
+    }
+
+    @Test
     void aLargeViewMayTakeItsTimeWhileBytesArrive() {
         lag.heardOf(4, 5 * SECOND, 10 * SECOND);
         lag.progressed(20 * SECOND);

@@ -95,11 +95,12 @@ final class GroupState {
     }
 
     /** Call this after a command has changed the shards, or who may get them. */
-    void settleShards(Applying applying) {
+    void settleShards(Applying applying, Numbers numbers) {
         if (shards != null) {
             Set<Long> changed = shards.settle(applying.entry().leaderMillis());
             shards = shards.isBlank() ? null : shards;
             applying.events().shardsChanged(key, changed);
+            applying.events().concerned(changed, numbers.of(applying.logIndex()));
         }
     }
 
@@ -155,7 +156,7 @@ final class GroupState {
             }
         }
         leader = null;
-        Optional<Member> leads = LeadEligibility.leads(members.inOrder());
+        Optional<Member> leads = members.hasCandidates() ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
         leading = leads.orElse(null);
         return leads;
     }

@@ -213,7 +213,7 @@ class MemberRules {
         next.applying()
                 .events()
                 .revoked(next.group().key(), revoked, next.group().policy());
-        next.group().settleShards(next.applying());
+        next.group().settleShards(next.applying(), tables.numbers());
         return new Result.Revoked(member.incarnation());
     }
 

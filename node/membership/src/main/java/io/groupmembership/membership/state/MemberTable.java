@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class MemberTable {
     private @Nullable Member[] slots = new @Nullable Member[SMALLEST_TABLE];
     private int size;
     private long describedBytes;
+    private int candidates;
 
     /** References after the count are cleared, so that removed members can be collected. */
     private static final class Chunk {
@@ -77,8 +79,15 @@ final class MemberTable {
         return describedBytes;
     }
 
-    private static int describedBytes(Member member) {
-        return member.spec().packedBytes() + successorBytes(member);
+    /** Whether any member may lead. A search for the leader would visit all of them if none may. */
+    boolean hasCandidates() {
+        return candidates > 0;
+    }
+
+    /** @param sign 1 for a member that is added, -1 for one that is taken out */
+    private void count(Member member, int sign) {
+        describedBytes += (long) sign * (member.spec().packedBytes() + successorBytes(member));
+        candidates += member.leadOrder() == LeadEligibility.NEVER ? 0 : sign;
     }
 
     static int successorBytes(Member member) {
@@ -116,7 +125,7 @@ final class MemberTable {
         }
         last.members[last.count++] = member;
         size++;
-        describedBytes += describedBytes(member);
+        count(member, 1);
         if (size * 3 > slots.length * 2) {
             rehash(slots.length * 2);
         } else {
@@ -129,7 +138,7 @@ final class MemberTable {
         int chunkIndex = chunkOf(member.incarnation());
         Chunk chunk = chunks.get(chunkIndex);
         int at = chunk.find(member.incarnation());
-        describedBytes -= describedBytes(chunk.at(at));
+        count(chunk.at(at), -1);
         System.arraycopy(chunk.members, at + 1, chunk.members, at, chunk.count - at - 1);
         chunk.members[--chunk.count] = null;
         if (chunk.count == 0) {
@@ -163,7 +172,8 @@ final class MemberTable {
     void replace(Member member) {
         Chunk chunk = chunks.get(chunkOf(member.incarnation()));
         int at = chunk.find(member.incarnation());
-        describedBytes += describedBytes(member) - describedBytes(chunk.at(at));
+        count(chunk.at(at), -1);
+        count(member, 1);
         chunk.members[at] = member;
         slots[slotOf(member.spec())] = member;
     }

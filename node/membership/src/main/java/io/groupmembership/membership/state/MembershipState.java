@@ -11,6 +11,7 @@ import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.KeyChange;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.KvEntry;
+import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.RemovalRecord;
@@ -20,6 +21,8 @@ import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.Term;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -319,6 +322,35 @@ public final class MembershipState {
                 .flatMap(_ -> tables.groups().find(key))
                 .map(group -> Objects.requireNonNullElseGet(group.shards(), ShardState::new)
                         .listOf(incarnation, position(), level().includes(FormatLevel.SEAT_MOVES)));
+    }
+
+    /** What the agent with this instance needs to know about its member. */
+    public OwnState ownState(GroupKey key, String memberId, long incarnation, UUID instance) {
+        Optional<Member> listed = member(key, memberId);
+        Optional<Member> own = listed.filter(member ->
+                member.incarnation() == incarnation && member.spec().instance().equals(Optional.of(instance)));
+        if (own.isPresent()) {
+            LeadEligibility lead = own.get().eligibility();
+            return new OwnState(
+                    viewNumber(key),
+                    incarnation,
+                    null,
+                    leader(key).filter(one -> one.incarnation() == incarnation).isPresent(),
+                    lead.drained(),
+                    !lead.unready(),
+                    lead.order(),
+                    own.get().spec().metadata().containsKey(PodRun.METADATA),
+                    shardsOf(key, memberId, incarnation).orElseThrow());
+        }
+        long successor = listed.map(Member::incarnation)
+                .filter(other -> other > incarnation)
+                .orElse(0L);
+        return tables.removals()
+                .find(key, memberId, Optional.of(instance))
+                .filter(removal -> removal.incarnation() == incarnation)
+                .map(removal -> OwnState.absent(
+                        removal.view(), successor, removal.reason().word()))
+                .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null));
     }
 
     /** The longest lease that any group grants its members now. */

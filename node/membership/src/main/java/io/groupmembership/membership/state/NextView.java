@@ -14,9 +14,11 @@ import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The next view of a group, which a command is building. */
@@ -25,6 +27,7 @@ final class NextView {
     private final GroupState group;
     private final Applying applying;
     private final long joinsBefore;
+    private final long leaderBefore;
     private final List<Member> joined = new ArrayList<>();
     private final List<ViewChange.Left> left = new ArrayList<>();
     private final List<Member> amended = new ArrayList<>();
@@ -35,6 +38,12 @@ final class NextView {
         this.joinsBefore = tables.numbers().lastIncarnation();
         this.group = group;
         this.applying = applying;
+        this.leaderBefore = leader();
+    }
+
+    /** Its incarnation; 0 if nobody leads. */
+    private long leader() {
+        return group.leads().map(Member::incarnation).orElse(0L);
     }
 
     GroupState group() {
@@ -151,7 +160,13 @@ final class NextView {
                 news());
         tables.history().add(change);
         applying.events().viewChanged(change);
-        group.settleShards(applying);
+        Set<Long> concerned = new HashSet<>(amendments.keySet());
+        long leader = leader();
+        if (leader != leaderBefore && leader != 0) {
+            concerned.add(leader);
+        }
+        applying.events().concerned(concerned, change.position());
+        group.settleShards(applying, tables.numbers());
         group.countIn(tables.namespaces());
     }
 

@@ -35,7 +35,7 @@ class ShardRules {
             }
             tables.groups().enter(group.get(), applying);
             group.get().shardsOrNew().setNextCount(put.count());
-            group.get().settleShards(applying);
+            group.get().settleShards(applying, tables.numbers());
             group.get().countIn(tables.namespaces());
             return DONE;
         });
@@ -89,7 +89,7 @@ class ShardRules {
                         .forEach(shard -> move(shards, shard, move.heir(), token));
             }
         }
-        group.settleShards(applying);
+        group.settleShards(applying, tables.numbers());
         return DONE;
     }
 
@@ -133,7 +133,7 @@ class ShardRules {
                     }
                 }
             }
-            group.settleShards(applying);
+            group.settleShards(applying, tables.numbers());
             group.countIn(tables.namespaces());
             return DONE;
         });

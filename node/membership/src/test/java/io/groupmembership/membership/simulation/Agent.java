@@ -273,17 +273,17 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     @Override
-    void heardOf(long incarnation, long view, long intervalNanos) {
-        tell(agent -> agent.heardOf(incarnation, view, intervalNanos));
+    void heardOf(long incarnation, News news, long intervalNanos) {
+        tell(agent -> agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos));
     }
 
     @Override
-    void granted(Address from, long view, long leaseNanos) {
+    void granted(Address from, News news, long leaseNanos) {
         if (!hasLease()) {
             return;
         }
         tell(agent -> {
-            agent.heardOf(from.incarnation(), view, 0);
+            agent.heardOf(from.incarnation(), news.view(), news.ownPosition(), 0);
             agent.application().granted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
             agent.confirmed(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
         });

@@ -282,7 +282,7 @@ final class AgentCalls {
         maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
-    // ---- the stream of views
+    // ---- the stream
 
     private void follow(Errand.Follow errand) {
         ViewStream opened = new ViewStream(simulation, agent, node, errand);
@@ -328,7 +328,8 @@ final class AgentCalls {
         }
     }
 
-    // ---- the lists of shards. They come from one node at once, and now and then from any other, which may lag behind
+    // ---- the lists of shards from older nodes. They come from one node at once, and now and then from any other,
+    // which may lag behind
 
     private void followLists(long incarnation) {
         listing = incarnation;

@@ -95,10 +95,10 @@ class Client extends Actor {
     }
 
     /** It has answered a ping. */
-    void heardOf(long incarnation, long view, long intervalNanos) {}
+    void heardOf(long incarnation, News news, long intervalNanos) {}
 
     /** A confirmation has granted this lease. */
-    void granted(Address from, long view, long leaseNanos) {}
+    void granted(Address from, News news, long leaseNanos) {}
 
     void dieWithApplication() {
         die();
@@ -238,6 +238,9 @@ class Client extends Actor {
     /** The fields that all datagrams of one watch share. */
     record Address(Node monitor, long incarnation, int seat, int epoch) {}
 
+    /** What a heartbeat says about the state. */
+    record News(long view, long ownPosition) {}
+
     /** An old agent drops the datagrams of seats 1 to 3 as malformed. */
     private boolean drops(Address from) {
         return isOld && from.seat() != SeatHeartbeats.ONLY_SEAT;
@@ -247,14 +250,14 @@ class Client extends Actor {
         return heartbeat.seat(simulation.parts.countedSeat(from.seat(), from.monitor()));
     }
 
-    void pinged(Address from, long sequence, long repeatNanos, long view) {
+    void pinged(Address from, long sequence, long repeatNanos, News news) {
         if (drops(from)) {
             return;
         }
         long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
         acknowledge(from, ack, sequence);
         if (ack != MemberHeartbeat.NONE) {
-            heardOf(from.incarnation(), view, 5 * repeatNanos);
+            heardOf(from.incarnation(), news, 5 * repeatNanos);
         }
         simulation.checks.touched(this);
     }
@@ -287,11 +290,11 @@ class Client extends Actor {
         simulation.checks.touched(this);
     }
 
-    void confirmed(Address from, long sequence, long ackSentNanos, long leaseNanos, long view) {
+    void confirmed(Address from, long sequence, long ackSentNanos, long leaseNanos, News news) {
         if (!drops(from)
                 && seatOf(from)
                         .confirmed(from.incarnation(), from.epoch(), sequence, ackSentNanos, leaseNanos, clockNow())) {
-            granted(from, view, leaseNanos);
+            granted(from, news, leaseNanos);
         }
         simulation.checks.touched(this);
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Candidacy.Step;
@@ -47,7 +48,17 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                 new LeadMutation(
                         "the command's end voids the promises of other readers", TWO_LEADERS, candidacy(VoidsAll::new)),
                 new LeadMutation("leading again with a retired token", TWO_LEADERS, candidacy(LeadsAgain::new)),
-                new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_600, candidacy(TakesToken::new)),
+                new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_600, new Parts() {
+                    @Override
+                    boolean allSendWholeViews() {
+                        return true;
+                    }
+
+                    @Override
+                    Candidacy candidacy(long incarnation, LongSupplier clock) {
+                        return new TakesToken(incarnation);
+                    }
+                }),
                 new LeadMutation("giving up ignores the token", TWO_LEADERS, new Parts() {
                     @Override
                     public boolean givingUpIgnoresToken() {
@@ -84,6 +95,18 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                     @Override
                     boolean repeatedJoinSkipsViews() {
                         return true;
+                    }
+                }),
+                new LeadMutation("heartbeats hide changes of the member's state", NO_LEADER, new Parts() {
+                    @Override
+                    long ownPosition(long position) {
+                        return Concerns.NONE;
+                    }
+                }),
+                new LeadMutation("changes wait for the repetition of the state", "stream", new Parts() {
+                    @Override
+                    boolean tellsOfConcerns() {
+                        return false;
                     }
                 }),
                 new LeadMutation("a stream that lags is kept", NO_LEADER, new Parts() {
@@ -151,7 +174,7 @@ record LeadMutation(String name, String property, int from, Parts parts) {
     }
 
     private static final class TakesToken extends Candidacy {
-        TakesToken(long incarnation, LongSupplier unused) {
+        TakesToken(long incarnation) {
             super(incarnation, new Promises());
         }
 

@@ -72,7 +72,7 @@ class MixedSimulationTest {
                         return false;
                     }
                 }),
-                new BrokenRule("a recalled shard leaves room for a free one", "no effect", 1_155, new Parts() {
+                new BrokenRule("a recalled shard leaves room for a free one", "no effect", 1_830, new Parts() {
                     @Override
                     ShardPlanner shardPlanner() {
                         return new OverlooksHeldShards();

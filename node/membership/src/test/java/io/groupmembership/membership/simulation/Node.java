@@ -12,6 +12,7 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.RecordedEvents;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeReturns;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** One node of the cluster: the rules of production, and around them what stands for sockets, timers and Raft. */
@@ -50,6 +52,7 @@ final class Node extends Actor implements EventSink {
     /** Up to where it has the log itself, on its disk. */
     private int receivedTo = -1;
 
+    private Concerns concerns = new Concerns();
     private OldAgents oldAgents = new OldAgents();
     private RestoreWait restoreWait = new RestoreWait(0);
     private long bootId;
@@ -86,6 +89,7 @@ final class Node extends Actor implements EventSink {
         beats = 0;
         restoreWait = simulation.parts.restoreWait(clockNow());
         oldAgents = simulation.parts.oldAgents();
+        concerns = new Concerns();
         leading = null;
         returns = new NodeReturns();
         heartbeats = new NodeHeartbeats(simulation, this);
@@ -178,6 +182,23 @@ final class Node extends Actor implements EventSink {
                 });
     }
 
+    /** Whether it is of a release that sends agents the views of their whole group. Releases mix in some schedules. */
+    boolean sendsWholeViews() {
+        return simulation.releases != Simulation.Releases.CURRENT
+                || simulation.parts.allSendWholeViews()
+                || (simulation.plan.seed() % 3 == 0 && place % 2 == 0);
+    }
+
+    Client.News newsFor(MonitoredMember member) {
+        return new Client.News(
+                state.viewNumber(member.group()),
+                sendsWholeViews() ? 0 : simulation.parts.ownPosition(concerns.positionOf(member.incarnation())));
+    }
+
+    private void concern(LongPredicate incarnations) {
+        streams.stream().filter(stream -> incarnations.test(stream.incarnation)).forEach(ViewStream::concern);
+    }
+
     private void flushStreams() {
         if (!streams.isEmpty()) {
             world.timer(this, world.now(), () -> streams.forEach(ViewStream::flush));
@@ -243,10 +264,12 @@ final class Node extends Actor implements EventSink {
     private void reconcile() {
         others();
         heartbeats.reconcile(members());
+        members().forEach(member -> concerns.add(member.incarnation(), state.position()));
         oldAgents.forgetAll();
         if (leading != null) {
             state.shardedGroups().forEach(leading::shardsChanged);
         }
+        concern(_ -> true);
         flushStreams();
     }
 
@@ -290,7 +313,17 @@ final class Node extends Actor implements EventSink {
     public void viewChanged(ViewChange change) {
         simulation.checks.installed(this, change);
         oldAgents.viewChanged(state, change, clockNow());
-        flushStreams();
+        if (sendsWholeViews()) {
+            flushStreams();
+        }
+    }
+
+    @Override
+    public void concerned(Set<Long> incarnations, long position) {
+        if (simulation.parts.tellsOfConcerns()) {
+            incarnations.forEach(incarnation -> concerns.add(incarnation, position));
+            concern(incarnations::contains);
+        }
     }
 
     @Override
@@ -325,6 +358,7 @@ final class Node extends Actor implements EventSink {
 
     @Override
     public void gone(GroupKey group, Member member) {
+        concern(incarnation -> incarnation == member.incarnation());
         heartbeats.monitor.gone(member.incarnation());
     }
 

@@ -101,8 +101,8 @@ final class NodeHeartbeats implements MonitorActions {
     public void ping(MemberMonitor watch, long sequence) {
         Watch pinged = (Watch) watch;
         long repeatNanos = watch.partNanos();
-        long view = node.state.viewNumber(watch.member().group());
-        simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, view));
+        Client.News news = node.newsFor(watch.member());
+        simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, news));
     }
 
     void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos) {
@@ -127,11 +127,11 @@ final class NodeHeartbeats implements MonitorActions {
 
     private void confirm(Watch watch, long ackSentNanos, long leaseNanos) {
         long sequence = watch.nextSequence();
-        long view = node.state.viewNumber(watch.member().group());
+        Client.News news = node.newsFor(watch.member());
         simulation.toMember(
                 node,
                 watch.client,
-                member -> member.confirmed(watch.address, sequence, ackSentNanos, leaseNanos, view));
+                member -> member.confirmed(watch.address, sequence, ackSentNanos, leaseNanos, news));
     }
 
     // ---- what is said of members

@@ -131,6 +131,20 @@ class Parts implements SimulatedState.Mutation {
         return new StreamLag(nowNanos);
     }
 
+    /** What a heartbeat says about the last change of its member's state. */
+    long ownPosition(long position) {
+        return position;
+    }
+
+    /** For a mutation whose rare schedule was found with such nodes. */
+    boolean allSendWholeViews() {
+        return false;
+    }
+
+    boolean tellsOfConcerns() {
+        return true;
+    }
+
     OldAgents oldAgents() {
         return new OldAgents();
     }

@@ -3,14 +3,17 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Following;
 import io.groupmembership.sidecar.rules.GroupEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
-/** One connection on which a node sends a group's views to an agent. */
+/** One connection on which a node sends an agent its member's state, or an older node the group's views. */
 final class ViewStream {
     private static final long RETRANSMIT_NANOS = 500 * World.MILLI;
     private static final long BARRIER_NANOS = 5 * World.SECOND;
@@ -18,10 +21,14 @@ final class ViewStream {
 
     final Node node;
     final Following following;
+    final long incarnation;
 
     private final World world;
     private final Agent agent;
-    private final long incarnation;
+    private final UUID instance;
+    private final boolean isOwn;
+    private boolean isDue = true;
+    private List<?> told = List.of();
     private long position;
     private long lastArrivalNanos;
     private boolean silent;
@@ -32,6 +39,8 @@ final class ViewStream {
         this.agent = agent;
         this.node = node;
         this.incarnation = errand.incarnation();
+        this.instance = errand.instance();
+        this.isOwn = !node.sendsWholeViews();
         this.following = errand.following();
         this.position = errand.after().orElse(-1);
     }
@@ -53,6 +62,7 @@ final class ViewStream {
         if (node.isUpToDate()) {
             node.streams.add(this);
             flush();
+            repeatLater();
             if (!agent.hasLease()) {
                 endIfCutOff();
             }
@@ -74,14 +84,56 @@ final class ViewStream {
         });
     }
 
+    /** The member's own state has changed. */
+    void concern() {
+        if (isOwn && !isDue) {
+            isDue = true;
+            world.timer(node, world.now(), this::flush);
+        }
+    }
+
+    private void repeatLater() {
+        if (isOwn && !closed && !silent) {
+            world.timer(node, world.now() + OwnState.REPEAT.toNanos(), () -> {
+                if (!isDue && !closed && !urgent(ownState()).equals(told)) {
+                    throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState());
+                }
+                concern();
+                repeatLater();
+            });
+        }
+    }
+
+    private OwnState ownState() {
+        return node.state.ownState(agent.group, agent.memberId, incarnation, instance);
+    }
+
+    /** What must not wait for a repetition. */
+    private static List<?> urgent(OwnState own) {
+        ShardList shards = own.shards();
+        return shards == null
+                ? List.of()
+                : List.of(
+                        List.of(own.leads(), own.drained(), own.ready(), own.leadOrder(), own.boundToRun()),
+                        List.of(shards.capacity(), shards.kept(), shards.recalled()),
+                        shards.capacity() == 0 ? 0 : shards.count());
+    }
+
     /** Sends what the node has applied. */
     void flush() {
         long view = node.state.viewNumber(agent.group);
-        if (closed || silent || view == position) {
+        if (closed || silent || (isOwn ? !isDue : view == position)) {
             return;
         }
         if (!world.reaches(node.place, agent.place)) {
             world.timer(node, world.now() + RETRANSMIT_NANOS, this::flush);
+            return;
+        }
+        if (isOwn) {
+            OwnState own = ownState();
+            isDue = false;
+            told = urgent(own);
+            arrive(() -> agent.calls.received(this, GroupEvent.of(own, agent.memberId)));
             return;
         }
         List<GroupEvent> events = node.state
@@ -98,10 +150,10 @@ final class ViewStream {
                 change.view(),
                 change.leader(),
                 Stream.concat(change.joined().stream(), change.amended().stream())
-                        .filter(this::isOwn)
+                        .filter(this::isMember)
                         .findFirst(),
                 change.left().stream()
-                        .filter(left -> isOwn(left.member()))
+                        .filter(left -> isMember(left.member()))
                         .map(left -> left.reason().word())
                         .findFirst());
     }
@@ -117,7 +169,7 @@ final class ViewStream {
 
     private GroupEvent event(
             boolean full, long view, Optional<String> leader, Optional<Member> listed, Optional<String> leftReason) {
-        Optional<Member> own = listed.filter(this::isOwn);
+        Optional<Member> own = listed.filter(this::isMember);
         return new GroupEvent(
                 full,
                 view,
@@ -131,7 +183,7 @@ final class ViewStream {
                         .isPresent());
     }
 
-    private boolean isOwn(Member member) {
+    private boolean isMember(Member member) {
         return member.incarnation() == incarnation;
     }
 
@@ -144,7 +196,8 @@ final class ViewStream {
     void silence() {
         if (!silent) {
             silent = true;
-            world.timer(agent, world.now() + SILENCE_NANOS, () -> agent.calls.broke(this));
+            long limitNanos = isOwn ? OwnState.SILENCE_LIMIT.toNanos() : SILENCE_NANOS;
+            world.timer(agent, world.now() + limitNanos, () -> agent.calls.broke(this));
         }
     }
 

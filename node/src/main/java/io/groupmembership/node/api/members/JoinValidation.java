@@ -2,6 +2,7 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.node.http.Instances;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * a second process.
  */
 final class JoinValidation {
-    private static final int UUID_CHARACTERS = 36;
 
     private JoinValidation() {}
 
@@ -149,21 +149,7 @@ final class JoinValidation {
         if (text == null) {
             return Optional.empty();
         }
-        return Optional.of(uuid(text).orElseThrow(() -> Problems.invalidField(field, "must be a UUID")));
-    }
-
-    /** Throws a problem that names the parameter if it is not a UUID. */
-    static UUID instanceParameter(String text) {
-        return uuid(text).orElseThrow(() -> Problems.invalidParameter("instance", "must be a UUID"));
-    }
-
-    private static Optional<UUID> uuid(String text) {
-        try {
-            UUID uuid = UUID.fromString(text);
-            return text.length() == UUID_CHARACTERS ? Optional.of(uuid) : Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return Optional.of(Instances.parse(text).orElseThrow(() -> Problems.invalidField(field, "must be a UUID")));
     }
 
     private static void hostPort(String field, String text) {

@@ -11,6 +11,7 @@ import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.Incarnations;
+import io.groupmembership.node.http.Instances;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
 import io.groupmembership.node.raft.replica.Replica;
@@ -47,7 +48,7 @@ class Leaves {
     CompletableFuture<Response> leave(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = Incarnations.parse(http, "incarnation");
         OptionalLong revoke = Incarnations.parse(http, "revoke");
-        Optional<UUID> instance = QueryParameters.single(http, "instance").map(JoinValidation::instanceParameter);
+        Optional<UUID> instance = Instances.parameter(http);
         if (incarnation.isPresent() && instance.isPresent()) {
             throw Problems.invalidParameter("instance", "can't be combined with incarnation");
         }

@@ -172,6 +172,15 @@ public final class OpenApiCompletion implements OASFilter {
         view.addTag("watch")
                 .addParameter(query("watch", "`true` asks for a stream of server-sent events")
                         .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
+                .addParameter(query(
+                                "instance",
+                                "For agents, with `watch`, `memberId` and `incarnation`: asks for events of type `member`,"
+                                        + " each with the whole state of that member alone. It ends the member's earlier"
+                                        + " stream at this node")
+                        .schema(type(SchemaType.STRING).format("uuid")))
+                .addParameter(query("memberId", "With `instance`").schema(type(SchemaType.STRING)))
+                .addParameter(query("incarnation", "With `instance`")
+                        .schema(type(SchemaType.INTEGER).format("int64")))
                 .addParameter(lastEventId());
         addKeyStreams(api);
         addShardStream(api.getPaths().getPathItem(GROUP_PATH + "/members/{memberId}/shards"));
@@ -183,7 +192,7 @@ public final class OpenApiCompletion implements OASFilter {
                 .addTag("watch")
                 .summary("A stream of a member's shards")
                 .description(
-                        "For agents. Each event has the whole list. It ends the member's earlier stream at this node.")
+                        "For older agents. Each event has the whole list. It ends the member's earlier stream at this node.")
                 .parameters(path.getPOST().getParameters())
                 .responses(OASFactory.createAPIResponses()
                         .addAPIResponse(

@@ -184,13 +184,16 @@ public class AgentState {
      * Notes the view number in a heartbeat. Call this before {@link #confirmed}, because the number may show that the
      * agent's beliefs are void.
      *
+     * @param position of the last change of the member's own state; 0 if this heartbeat does not say
      * @param intervalNanos between heartbeats; 0 if this one does not say
      */
-    public void heardOf(long ofIncarnation, long number, long intervalNanos) {
+    public void heardOf(long ofIncarnation, long number, long position, long intervalNanos) {
         if (ofIncarnation == incarnation) {
+            view = Math.max(view, number);
             candidacy.heardOf(number);
             application.pinged(intervalNanos);
-            life.following().ifPresent(following -> following.lag.heardOf(number, intervalNanos, agenda.now()));
+            life.following()
+                    .ifPresent(following -> following.lag.heardOf(number, position, intervalNanos, agenda.now()));
             publish();
         }
     }
@@ -239,7 +242,7 @@ public class AgentState {
      * @param own the member's entry; null if it has not changed
      */
     void view(long number, boolean leads, GroupEvent.@Nullable Lead own) {
-        view = number;
+        view = Math.max(view, number);
         if (own != null) {
             candidacy.listed(own.drained(), own.ready(), own.order());
         }

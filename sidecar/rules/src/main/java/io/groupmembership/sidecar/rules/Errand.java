@@ -4,6 +4,7 @@ import io.groupmembership.protocol.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /** What the member's {@link Life} needs next. Report the result to the stage that it names. */
 public sealed interface Errand {
@@ -13,7 +14,7 @@ public sealed interface Errand {
     record Join(Joining joining, Joining.Request request) implements Errand {}
 
     /** @param after the last view that the member knows; empty if it needs a full view */
-    record Follow(Following following, long incarnation, OptionalLong after) implements Errand {}
+    record Follow(Following following, long incarnation, UUID instance, OptionalLong after) implements Errand {}
 
     /** Would the application answer heartbeats now? For {@link Life#applicationAsked}. */
     record AskApplication() implements Errand {}

@@ -1,17 +1,19 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one incarnation of the member through the views of its group, with one event stream at a time.
+ * Follows one incarnation of the member, with one event stream at a time. If that breaks, it is resumed at another node
+ * after a random wait. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag} decides.
  *
- * <p>The stream starts with the change that added the member, so that a join into a large group does not require the
- * whole view. If it breaks, it is resumed at another node after a random wait. If a stream lacks a change that it
- * should have, a full view is requested. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag}
- * decides.
+ * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group. They
+ * start with the change that added the member, so that a join into a large group does not require the whole view. If
+ * they lack a change, a full view is requested.
  *
  * <p>It keeps its position while the agent repeats its join, so that no view is skipped.
  */
@@ -29,6 +31,12 @@ public final class Following implements Life.Stage {
     private long knownView;
     private boolean fullViewNeeded;
     private long openedNanos;
+    private boolean isCurrent;
+
+    /** What the last event was about; neither before the first. */
+    private boolean wasOwnState;
+
+    private boolean wasWholeGroup;
 
     /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
     private int doubts;
@@ -55,8 +63,13 @@ public final class Following implements Life.Stage {
         lag.progressed(openedNanos);
         // from now on, there is a time to move it
         agent.agenda.changed();
+        // an older node must send at least one event, which shows what kind of stream it is
+        long after = wasOwnState ? knownView - 1 : knownView;
         return Optional.of(new Errand.Follow(
-                this, incarnation, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(knownView)));
+                this,
+                incarnation,
+                agent.now().instance(),
+                fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
     }
 
     void guard() {
@@ -71,6 +84,16 @@ public final class Following implements Life.Stage {
             agent.life().lane().cancel();
         }
         agent.agenda.askAgainIn(lag.leftNanos(agent.agenda.now()));
+    }
+
+    /** Whether the member's shards need a stream of their own. */
+    boolean lacksShards() {
+        return wasWholeGroup;
+    }
+
+    /** Whether a stream is open, and has brought a view. */
+    boolean isCurrent() {
+        return isCurrent;
     }
 
     /** The stream has brought some bytes. */
@@ -88,19 +111,31 @@ public final class Following implements Life.Stage {
             case PresenceDecision.Present present -> {
                 knownView = present.view();
                 fullViewNeeded = false;
-                doubts = 0;
-                lag.reached(knownView);
+                reached(event.shards());
                 if (event.ofRun()) {
                     agent.readers().lending.bound(agent.agenda.now());
                 }
                 agent.view(knownView, agent.settings.memberId().equals(present.leader()), event.lead());
             }
-            case PresenceDecision.Known _ -> doubts = 0;
+            case PresenceDecision.Known _ -> reached(event.shards());
             case PresenceDecision.Gone gone -> agent.life().gone(gone.view(), gone.reason());
             case PresenceDecision.Gap _ -> fullViewNeeded = true;
             case PresenceDecision.Outdated _ -> doubts++;
         }
         return decision instanceof PresenceDecision.Present || decision instanceof PresenceDecision.Known;
+    }
+
+    private void reached(@Nullable ShardList shards) {
+        doubts = 0;
+        isCurrent = true;
+        wasOwnState = shards != null;
+        wasWholeGroup = shards == null;
+        lag.reached(knownView, shards == null ? 0 : shards.position());
+        if (shards != null) {
+            agent.shards().lane().cancel();
+            agent.shards().listed(shards);
+        }
+        agent.agenda.changed();
     }
 
     /**
@@ -111,6 +146,7 @@ public final class Following implements Life.Stage {
     public boolean ended(int status, Optional<String> failure) {
         Lane lane = agent.life().lane();
         boolean cancelled = lane.finish();
+        isCurrent = false;
         if (!agent.life().isIn(this) || agent.life().isStopping()) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.protocol.lease.ShardList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param leftReason why the member's own incarnation left; null if the event does not say so
  * @param lead the state of the member's own incarnation as a possible leader; null if the event has none
  * @param ofRun whether the event shows that the nodes have bound this incarnation to a run of its pod's application
+ * @param shards null unless the event is the {@link OwnState} of a member
  */
 public record GroupEvent(
         boolean full,
@@ -20,7 +23,33 @@ public record GroupEvent(
         long listed,
         @Nullable String leftReason,
         @Nullable Lead lead,
-        boolean ofRun) {
+        boolean ofRun,
+        @Nullable ShardList shards) {
+    /** For an event about the whole group. */
+    public GroupEvent(
+            boolean full,
+            long view,
+            @Nullable String leader,
+            long listed,
+            @Nullable String leftReason,
+            @Nullable Lead lead,
+            boolean ofRun) {
+        this(full, view, leader, listed, leftReason, lead, ofRun, null);
+    }
+
+    /** The member's own state counts as a whole view, in which nobody else matters. */
+    public static GroupEvent of(OwnState own, String memberId) {
+        return new GroupEvent(
+                true,
+                own.view(),
+                own.leads() ? memberId : null,
+                own.incarnation(),
+                own.reason(),
+                new Lead(own.drained(), own.ready(), own.leadOrder()),
+                own.boundToRun(),
+                own.shards());
+    }
+
     /** @param order the member with the lowest order leads; 0 if it can't lead */
     public record Lead(boolean drained, boolean ready, long order) {}
 }

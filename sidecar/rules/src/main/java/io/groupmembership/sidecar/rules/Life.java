@@ -17,14 +17,14 @@ import java.util.OptionalLong;
  *   <li>Join as a new instance ({@link Joining}).
  *   <li>Accept the incarnation if it is greater than all previous ones. A smaller one comes from another cluster, in
  *       which the numbers that were used as fencing tokens are meaningless: stop.
- *   <li>Follow the group's views ({@link Following}).
+ *   <li>Follow the member's state ({@link Following}).
  *   <li>If somebody else has ended the membership for good: stop. If another instance has replaced this one: stop too,
  *       or, if the agent would just be restarted without knowing its successor, wait until the name is free. If the
  *       incarnation has left for another reason: join again as a new instance.
  *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link Unreached}). If
  *       the application answers the heartbeats, also wait until it does.
  *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
- *       the same join. If no node can decide on it, follow the views again, so that a handover is not missed.
+ *       the same join. If no node can decide on it, follow the state again, so that a handover is not missed.
  *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
  *       the old one when its lease has run out.
  *   <li>If a stop is requested: leave ({@link Leaving}). If a join has no response yet, or must wait: withdraw it.
@@ -124,6 +124,11 @@ public final class Life {
 
     Optional<Following> following() {
         return following;
+    }
+
+    /** Whether a stream is open, and has told the agent about its member. */
+    public boolean isInformed() {
+        return following.filter(Following::isCurrent).isPresent();
     }
 
     public Optional<Admission> admission() {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. Once the
- * application has asked, it follows the member's lists of shards, and reports to the nodes.
+ * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send them
+ * on a stream of their own.
  */
 public final class OwnShards {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
@@ -122,7 +123,8 @@ public final class OwnShards {
     /** The incarnation whose lists to read now. Report the end of the stream to {@link #streamEnded}. */
     public Optional<Long> nextStream() {
         return wasAsked && lane.isFree()
-                ? lane.begin(agent.life().following().map(following -> following.incarnation))
+                ? lane.begin(
+                        agent.life().following().filter(Following::lacksShards).map(following -> following.incarnation))
                 : Optional.empty();
     }
 
@@ -132,14 +134,18 @@ public final class OwnShards {
             return false;
         }
         backoff.reset();
+        listed(list);
+        return true;
+    }
+
+    void listed(ShardList list) {
         ownership.listed(list);
-        if (list.count() == 0 && !lacksShards) {
+        if (wasAsked && list.count() == 0 && !lacksShards) {
             agent.remarks.say(
                     "the group has no shards: waiting until 'gm shards --count' or spec.shards of its Group sets some");
         }
-        lacksShards = list.count() == 0;
+        lacksShards = wasAsked && list.count() == 0;
         agent.agenda.changed();
-        return true;
     }
 
     /**

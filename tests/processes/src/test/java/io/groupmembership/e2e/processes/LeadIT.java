@@ -254,9 +254,10 @@ class LeadIT {
                 .until(() -> b.api.get("/v1/self").json().get("view").asLong() == view);
 
         relay.silence();
-        a.agent.kill();
+        a.amend(Map.of("drained", true));
 
         assertThat(b.nextGain().token()).isEqualTo(b.agent.incarnation());
+        assertThat(b.agent.output()).contains("the event stream is behind the heartbeats");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Stands between an agent and a node. It can silence the open connections, and deliver a request again later. */
 final class NodeRelay implements Started.Part {
@@ -22,6 +23,7 @@ final class NodeRelay implements Started.Part {
         final Socket node;
         volatile String request = "";
         volatile boolean silent;
+        final AtomicLong receivedBytes = new AtomicLong();
 
         Connection(Socket agent, Socket node) {
             this.agent = agent;
@@ -46,6 +48,11 @@ final class NodeRelay implements Started.Part {
     /** The open connections bring nothing more, as from a frozen node. New ones work. */
     void silence() {
         connections.forEach(connection -> connection.silent = true);
+    }
+
+    /** What the node has sent so far. */
+    long receivedBytes() {
+        return connections.stream().mapToLong(one -> one.receivedBytes.get()).sum();
     }
 
     /** Sends the first request that contains this text again, and returns the node's response. */
@@ -83,6 +90,8 @@ final class NodeRelay implements Started.Part {
                 if (from.equals(connection.agent)) {
                     connection.request =
                             connection.request.concat(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                } else {
+                    connection.receivedBytes.addAndGet(count);
                 }
                 if (!connection.silent) {
                     to.getOutputStream().write(buffer, 0, count);

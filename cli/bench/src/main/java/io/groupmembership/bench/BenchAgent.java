@@ -1,0 +1,150 @@
+package io.groupmembership.bench;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.Connector;
+import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.ServerUrls;
+import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.heartbeat.MemberHash;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeTransport;
+import io.groupmembership.sidecar.heartbeat.MemberAnswers;
+import io.groupmembership.sidecar.member.GroupPath;
+import io.groupmembership.sidecar.member.Membership;
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.rules.Addresses;
+import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.Remarks;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/**
+ * The shipped agent without a command or a local API, on virtual threads. It differs on the wire in two ways: it shares
+ * its UDP port with the others, and does not repeat acks.
+ */
+final class BenchAgent implements Crowd.Member {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** What all agents of a test share. */
+    static final class Surroundings implements Remarks {
+        final LongAdder fenced = new LongAdder();
+        final LongAdder removed = new LongAdder();
+        volatile String lastRemark = "";
+
+        private final ServerOptions.Target target;
+        private final HeartbeatResponder heartbeats;
+        private final SecureRandom random = new SecureRandom();
+
+        Surroundings(ServerOptions.Target target, HeartbeatResponder heartbeats) {
+            if (target.connector().authorization().isPresent()) {
+                throw new CliFailure(
+                        ExitCode.USAGE, "--token-file: the agents of this test need --certificate instead");
+            }
+            this.target = target;
+            this.heartbeats = heartbeats;
+        }
+
+        private void line(String line) {
+            fenced.add(line.startsWith(MemberState.FENCED.word()) ? 1 : 0);
+            removed.add(line.startsWith(MemberState.REMOVED.word()) ? 1 : 0);
+        }
+
+        @Override
+        public void say(String text) {
+            lastRemark = text;
+        }
+
+        @Override
+        public void sayAtTimes(String text) {
+            say(text);
+        }
+
+        /** Each agent has its own, because agents don't share TLS sessions. */
+        private NodeList nodes() {
+            Connector connector = target.connector();
+            List<ServerUrl> urls = target.servers().stream()
+                    .flatMap(server -> ServerUrls.parseEach(server.toString(), false).stream())
+                    .toList();
+            try {
+                NodeTransport transport = NodeTransport.of(connector.files(), Optional.empty(), _ -> {});
+                return new NodeList(urls, transport.withServerName(connector.serverName()), new Random());
+            } catch (TlsException e) {
+                throw new CliFailure(ExitCode.ERROR, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private final Surroundings around;
+    private final StatusBoard board;
+    private final long memberHash;
+    private final Thread thread;
+
+    /** Begins to join. */
+    BenchAgent(Surroundings around, BenchGroup group, String memberId) {
+        this.around = around;
+        NodeList nodes = around.nodes();
+        board = new StatusBoard(
+                new BenchSettings(group.name(), memberId, nodes.size()),
+                new AgentParts(Machine.UNKNOWN, around.random),
+                around::line,
+                around,
+                BootClock.system());
+        memberHash = MemberHash.of(BenchGroup.NAMESPACE, group.name(), memberId);
+        MemberAnswers answers = new MemberAnswers(memberHash, BootClock.system(), board);
+        around.heartbeats.add(memberHash, answers);
+        Addresses addresses = new Addresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
+        GroupPath path = new GroupPath(BenchGroup.NAMESPACE, group.name(), memberId);
+        Membership membership = new Membership(nodes, path, board, Map.of(), _ -> addresses, answers);
+        thread = Thread.ofVirtual().start(() -> {
+            try {
+                around.say(membership.live().message());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Waits until it has its lease and its stream. */
+    BenchAgent joined() throws InterruptedException {
+        await("join", agent -> agent.leaseEnd().isPresent() && agent.life().isInformed());
+        return this;
+    }
+
+    void awaitLead() throws InterruptedException {
+        await("lead", agent -> agent.now().leads());
+    }
+
+    private void await(String what, Predicate<AgentState> condition) throws InterruptedException {
+        if (board.await(agent -> Optional.of(agent).filter(condition).map(_ -> true), LIMIT)
+                .isEmpty()) {
+            throw new CliFailure(
+                    ExitCode.ERROR,
+                    "an agent did not " + what + " in " + LIMIT.toMinutes() + " minutes. " + around.lastRemark);
+        }
+    }
+
+    @Override
+    public boolean lacksStream() {
+        return !board.apply(agent -> agent.life().isInformed());
+    }
+
+    @Override
+    public void leave() throws InterruptedException {
+        board.tell(agent -> agent.life().stop(LIMIT));
+        boolean _ = thread.join(LIMIT);
+        around.heartbeats.remove(memberHash);
+    }
+}

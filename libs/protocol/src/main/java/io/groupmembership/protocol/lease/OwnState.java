@@ -1,0 +1,39 @@
+package io.groupmembership.protocol.lease;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that an agent needs to know about its member: the data of an event of type {@code member}.
+ *
+ * @param view of the group; if there is a reason, the first view without the member
+ * @param incarnation the agent's own while it is a member, otherwise that of a successor, or 0
+ * @param reason why the agent's incarnation has left; null if it has not, or if that is no longer on record
+ * @param leadOrder the member with the lowest order leads; 0 if it can't lead
+ * @param boundToRun whether the nodes have bound it to a run of its pod's application
+ * @param shards with the position of this state; null unless it is a member
+ */
+public record OwnState(
+        long view,
+        long incarnation,
+        @Nullable String reason,
+        boolean leads,
+        boolean drained,
+        boolean ready,
+        long leadOrder,
+        boolean boundToRun,
+        @Nullable ShardList shards) {
+    /** The type of the event. */
+    public static final String EVENT = "member";
+
+    /** Nodes repeat the state at this interval. If it is large, they mostly send a comment instead. */
+    public static final Duration REPEAT = Duration.ofSeconds(5);
+
+    /** After this silence, an agent moves to another node. */
+    public static final Duration SILENCE_LIMIT = Duration.ofSeconds(12);
+
+    /** For an incarnation that is not in the view. */
+    public static OwnState absent(long view, long successor, @Nullable String reason) {
+        return new OwnState(view, successor, reason, false, false, false, 0, false, null);
+    }
+}

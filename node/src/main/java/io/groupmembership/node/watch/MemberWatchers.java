@@ -1,0 +1,226 @@
+package io.groupmembership.node.watch;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.EncodedBody;
+import io.groupmembership.node.http.ProblemException;
+import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.protocol.lease.OwnState;
+import io.quarkus.runtime.StartupEvent;
+import io.vertx.core.buffer.Buffer;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends agents the state of their members, on one thread. A change visits only the streams of the members that it
+ * concerns. Each event is the whole state, so nothing is queued or resumed, and its repetition keeps the stream alive.
+ * A member has one stream with at most one write under way, so the unsent bytes are bounded by the number of shards.
+ */
+@ApplicationScoped
+class MemberWatchers implements StateListener {
+    /** The repetitions are spread over so many ticks, so that a handover waits for few of them. */
+    private static final int TICKS = 50;
+
+    /** For each so many bytes of a state, a comment replaces one repetition: a list of shards can have megabytes. */
+    private static final int REPEATED_BYTES = 4 * 1024;
+
+    private static final Logger LOG = Logger.getLogger(MemberWatchers.class);
+
+    private final Replica replica;
+    private final WatchStats stats;
+    private final Shutdown shutdown;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("gm-member-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
+
+    /** By incarnation. Only the thread changes it. */
+    private final Map<Long, MemberWatcher> watchers = new ConcurrentHashMap<>();
+
+    private int tick;
+
+    /** A stream for one incarnation. It has a place in {@link WatchStats} until it has ended. */
+    static final class MemberWatcher {
+        private final EventResponse stream;
+        private final GroupKey group;
+        private final String memberId;
+        private final long incarnation;
+        private final Optional<UUID> instance;
+        private final AtomicBoolean behind = new AtomicBoolean(true);
+        private int quietRepeats;
+        private boolean writing;
+        private boolean ended;
+
+        /** @param instance empty for an older agent, which gets only its shards here */
+        MemberWatcher(
+                EventResponse stream, GroupKey group, String memberId, long incarnation, Optional<UUID> instance) {
+            this.stream = stream;
+            this.group = group;
+            this.memberId = memberId;
+            this.incarnation = incarnation;
+            this.instance = instance;
+        }
+    }
+
+    /** @param isLast whether the caller is no member, so that nothing follows */
+    private record Event(String type, Object data, boolean isLast) {}
+
+    MemberWatchers(Replica replica, WatchStats stats, Shutdown shutdown) {
+        this.replica = replica;
+        this.stats = stats;
+        this.shutdown = shutdown;
+    }
+
+    void start(@Observes StartupEvent event) {
+        replica.addListener(this);
+        shutdown.onBegin(() -> endAll(Problems.shuttingDown()));
+        long millis = OwnState.REPEAT.toMillis() / TICKS;
+        var _ = thread.scheduleAtFixedRate(this::repeatSome, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    // ---- from any thread
+
+    /** Call this after a barrier. */
+    void begin(MemberWatcher watcher) {
+        run(watcher, _ -> {
+            // checked first, because a caller must not end the stream of a member that it has no right to
+            if (!event(watcher).isLast()) {
+                Optional.ofNullable(watchers.put(watcher.incarnation, watcher))
+                        .ifPresent(earlier -> endHere(earlier, Problems.unavailable("the member has another stream")));
+            }
+            serve(watcher);
+        });
+    }
+
+    void end(MemberWatcher watcher, Throwable reason) {
+        run(watcher, _ -> endHere(watcher, reason));
+    }
+
+    void endAll(Throwable reason) {
+        watchers.values().forEach(watcher -> end(watcher, reason));
+    }
+
+    @Override
+    public void concerned(Set<Long> incarnations, long position) {
+        incarnations.forEach(incarnation -> fallBehind(watchers.get(incarnation)));
+    }
+
+    @Override
+    public void gone(GroupKey group, Member member) {
+        fallBehind(watchers.get(member.incarnation()));
+    }
+
+    @Override
+    public void replaced(MembershipState state) {
+        watchers.values().forEach(this::fallBehind);
+    }
+
+    private void fallBehind(@Nullable MemberWatcher watcher) {
+        if (watcher != null && watcher.behind.compareAndSet(false, true)) {
+            run(watcher, this::serve);
+        }
+    }
+
+    private void run(MemberWatcher watcher, Consumer<MemberWatcher> task) {
+        thread.execute(() -> {
+            try {
+                if (!watcher.ended) {
+                    task.accept(watcher);
+                }
+            } catch (ProblemException e) {
+                endHere(watcher, e);
+            } catch (RuntimeException e) {
+                LOG.error("can't send the state of a member: ending the stream", e);
+                endHere(watcher, e);
+            }
+        });
+    }
+
+    // ---- on its own thread
+
+    private Event event(MemberWatcher watcher) {
+        if (watcher.instance.isEmpty()) {
+            return replica.read(state -> state.shardsOf(watcher.group, watcher.memberId, watcher.incarnation))
+                    .map(list -> new Event("shards", list, false))
+                    .orElseThrow(
+                            () -> Problems.notFound("not-a-member", "the group has no member with this incarnation"));
+        }
+        OwnState own = replica.read(
+                state -> state.ownState(watcher.group, watcher.memberId, watcher.incarnation, watcher.instance.get()));
+        return new Event(OwnState.EVENT, own, own.shards() == null);
+    }
+
+    private void serve(MemberWatcher watcher) {
+        if (watcher.writing || !watcher.behind.getAndSet(false)) {
+            return;
+        }
+        Event event = event(watcher);
+        Buffer bytes = Buffer.buffer("event: " + event.type() + "\ndata: ")
+                .appendBytes(StrictJson.write(event.data()))
+                .appendString("\n\n");
+        stats.countEvents(1);
+        watcher.quietRepeats = bytes.length() / REPEATED_BYTES;
+        send(watcher, bytes, event.isLast());
+    }
+
+    private void send(MemberWatcher watcher, Buffer bytes, boolean isLast) {
+        watcher.writing = true;
+        watcher.stream.write(
+                EncodedBody.of(bytes),
+                () -> run(watcher, _ -> {
+                    watcher.writing = false;
+                    if (isLast) {
+                        endHere(watcher, Problems.unavailable("the member has left"));
+                    } else {
+                        serve(watcher);
+                    }
+                }));
+    }
+
+    private void repeatSome() {
+        tick = (tick + 1) % TICKS;
+        watchers.forEach((incarnation, watcher) -> {
+            if (incarnation % TICKS == tick) {
+                run(watcher, this::repeat);
+            }
+        });
+    }
+
+    private void repeat(MemberWatcher watcher) {
+        if (watcher.quietRepeats == 0) {
+            watcher.behind.set(true);
+            serve(watcher);
+        } else if (!watcher.writing) {
+            watcher.quietRepeats--;
+            send(watcher, EventEncoder.comment("keepalive"), false);
+        }
+    }
+
+    private void endHere(MemberWatcher watcher, Throwable reason) {
+        watcher.ended = true;
+        watchers.remove(watcher.incarnation, watcher);
+        stats.leave();
+        watcher.stream.end(reason);
+    }
+
+    @PreDestroy
+    void stop() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,44 @@
+package io.groupmembership.sidecar.cluster;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.protocol.lease.ShardList;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Reads an event of the member's own stream. */
+public final class OwnStateJson {
+    private OwnStateJson() {}
+
+    public static OwnState read(InputStream data) throws IOException {
+        long view = -1;
+        long incarnation = 0;
+        String reason = null;
+        boolean leads = false;
+        boolean drained = false;
+        boolean ready = false;
+        long leadOrder = 0;
+        boolean boundToRun = false;
+        ShardList shards = null;
+        try (JsonParser json = ClusterJson.parser(data)) {
+            ClusterJson.expect(json.nextToken() == JsonToken.START_OBJECT);
+            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+                switch (json.nextToken() == JsonToken.VALUE_NULL ? "" : field) {
+                    case "view" -> view = ClusterJson.number(json);
+                    case "incarnation" -> incarnation = ClusterJson.number(json);
+                    case "reason" -> reason = ClusterJson.text(json);
+                    case "leads" -> leads = json.getBooleanValue();
+                    case "drained" -> drained = json.getBooleanValue();
+                    case "ready" -> ready = json.getBooleanValue();
+                    case "leadOrder" -> leadOrder = ClusterJson.number(json);
+                    case "boundToRun" -> boundToRun = json.getBooleanValue();
+                    case "shards" -> shards = ShardJson.list(json);
+                    default -> json.skipChildren();
+                }
+            }
+        }
+        ClusterJson.expect(view >= 0);
+        return new OwnState(view, incarnation, reason, leads, drained, ready, leadOrder, boundToRun, shards);
+    }
+}
