@@ -257,6 +257,10 @@ class WhileLeaderTest extends AgentProcesses {
 
         assertThat(exitCode(agent)).isEqualTo(75);
         assertThat(outText()).isEmpty();
+        // the member's own stream would begin after the other has left
+        assertThat(node.watchesSeen())
+                .isNotEmpty()
+                .noneMatch(watch -> watch.path().contains("instance"));
     }
 
     @Test

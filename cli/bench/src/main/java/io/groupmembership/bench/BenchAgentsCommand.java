@@ -5,7 +5,6 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +35,9 @@ import picocli.CommandLine.Option;
             "Exits with 1 if an agent was fenced or removed."
         })
 final class BenchAgentsCommand implements Callable<Integer> {
+    /** Each has some 30 kB of buffers, and this program has 1 GiB of heap. */
+    private static final int MAX_MEMBERS = 20_000;
+
     private static final int WARM_UP_MEMBERS = 200;
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
     private static final Pattern BYTES_READ = Pattern.compile("rchar: (\\d+)");
@@ -60,8 +62,11 @@ final class BenchAgentsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
-        if (members < 1 || members > Limits.MAX_MEMBERS) {
-            throw new CliFailure(ExitCode.USAGE, "--members: must be from 1 to " + Limits.MAX_MEMBERS);
+        if (members < 1 || members > MAX_MEMBERS) {
+            throw new CliFailure(ExitCode.USAGE, "--members: must be from 1 to " + MAX_MEMBERS);
+        }
+        if (holdSeconds < 0) {
+            throw new CliFailure(ExitCode.USAGE, "--hold: must not be negative");
         }
         ServerOptions.Target servers = options.target(invocation);
         ApiClient client = options.client(invocation);
@@ -97,6 +102,7 @@ final class BenchAgentsCommand implements Callable<Integer> {
             handovers.end();
             more.put("fenced", around.fenced.sum());
             more.put("removed", around.removed.sum());
+            more.values().removeIf(Map.of()::equals);
             options.show(invocation, results, more);
             return around.fenced.sum() + around.removed.sum() == 0 ? ExitCode.OK : ExitCode.ERROR;
         }

@@ -54,7 +54,8 @@ final class ArchiveIT {
     void threeNodesRunAndAMemberJoinsIsSeenAndLeaves() throws IOException, InterruptedException {
         int base = FreePorts.row(PORTS_OF_THREE_NODES);
 
-        Ended up = installation().gm("up", "--detach", "--base-port", String.valueOf(base));
+        // a Kubernetes may be starting on the same cores
+        Ended up = installation().gm("up", "--detach", "--ready-timeout", "5m", "--base-port", String.valueOf(base));
 
         assertThat(up.status()).as(up.output()).isZero();
         assertThat(up.output()).contains("to stop it: ", "bin/gm down").doesNotContain("./gm");

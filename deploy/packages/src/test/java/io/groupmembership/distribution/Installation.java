@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Installation {
     /** Longer than {@code gm up} waits for its nodes, so that on a busy machine it succeeds or says why not. */
-    private static final long LIMIT_SECONDS = 120;
+    private static final long LIMIT_SECONDS = 330;
 
     private static final List<String> PROGRAMS = List.of("bash", "readlink", "sleep");
     private static final String NOBODY = "65534";

@@ -42,6 +42,9 @@ class MemberWatchers implements StateListener {
     /** For each so many bytes of a state, a comment replaces one repetition: a list of shards can have megabytes. */
     private static final int REPEATED_BYTES = 4 * 1024;
 
+    /** Only a repetition shows a new format level. */
+    private static final int MAX_QUIET_REPEATS = 11;
+
     private static final Logger LOG = Logger.getLogger(MemberWatchers.class);
 
     private final Replica replica;
@@ -90,8 +93,8 @@ class MemberWatchers implements StateListener {
     void start(@Observes StartupEvent event) {
         replica.addListener(this);
         shutdown.onBegin(() -> endAll(Problems.shuttingDown()));
-        long millis = OwnState.REPEAT.toMillis() / TICKS;
-        var _ = thread.scheduleAtFixedRate(this::repeatSome, millis, millis, TimeUnit.MILLISECONDS);
+        long nanos = OwnState.REPEAT_NANOS / TICKS;
+        var _ = thread.scheduleAtFixedRate(this::repeatSome, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     // ---- from any thread
@@ -175,7 +178,7 @@ class MemberWatchers implements StateListener {
                 .appendBytes(StrictJson.write(event.data()))
                 .appendString("\n\n");
         stats.countEvents(1);
-        watcher.quietRepeats = bytes.length() / REPEATED_BYTES;
+        watcher.quietRepeats = Math.min(bytes.length() / REPEATED_BYTES, MAX_QUIET_REPEATS);
         send(watcher, bytes, event.isLast());
     }
 

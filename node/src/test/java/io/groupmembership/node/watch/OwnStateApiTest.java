@@ -92,7 +92,7 @@ class OwnStateApiTest {
         IntStream.range(0, 100).forEach(other -> join("m" + other));
 
         awaitLast(stream, "\"view\":101");
-        long repetitions = 1 + (System.nanoTime() - begunNanos) / OwnState.REPEAT.toNanos();
+        long repetitions = 1 + (System.nanoTime() - begunNanos) / OwnState.REPEAT_NANOS;
         assertThat((long) stream.events.size()).isLessThanOrEqualTo(1 + repetitions);
     }
 

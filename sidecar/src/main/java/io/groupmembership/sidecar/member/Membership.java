@@ -114,11 +114,11 @@ public final class Membership implements Life.Links {
     private boolean follow(HttpCall call, Errand.Follow errand) {
         Following following = errand.following();
         String after = errand.after().isPresent() ? Long.toString(errand.after().getAsLong()) : null;
+        String target = errand.instance()
+                .map(instance -> path.ownState(errand.incarnation(), instance))
+                .orElseGet(path::watch);
         try {
-            call.send(
-                    NodeRequest.watch(path.ownState(errand.incarnation(), errand.instance()), after),
-                    CONNECT_LIMIT,
-                    HEAD_LIMIT);
+            call.send(NodeRequest.watch(target, after), CONNECT_LIMIT, HEAD_LIMIT);
             if (call.status() != 200) {
                 String why = call.node() + ": " + call.problem().detail();
                 return board.apply(_ -> following.ended(call.status(), Optional.of(why)));
@@ -130,7 +130,7 @@ public final class Membership implements Life.Links {
                         if (!type.equals(OwnState.EVENT)) {
                             return GroupEventJson.read(data, path.memberId(), errand.incarnation());
                         }
-                        call.limitEachRead(OwnState.SILENCE_LIMIT);
+                        call.limitEachRead(Duration.ofNanos(OwnState.SILENCE_LIMIT_NANOS));
                         return GroupEvent.of(OwnStateJson.read(data), path.memberId());
                     },
                     event -> board.apply(_ -> following.received(event)));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Connects {@link OwnShards} to the nodes, once the application has asked for shards. One thread sends the member's
  * reports, and another reads its lists from older nodes.
  *
- * <p>The stream stays with the node that the agent uses for everything else, because the stream of views finds out
+ * <p>The stream stays with the node that the agent uses for everything else, because the other stream finds out
  * sooner if that node is frozen.
  */
 final class ShardCalls implements AutoCloseable {

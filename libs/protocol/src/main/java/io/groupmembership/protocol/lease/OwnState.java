@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.lease;
 
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +26,10 @@ public record OwnState(
     public static final String EVENT = "member";
 
     /** Nodes repeat the state at this interval. If it is large, they mostly send a comment instead. */
-    public static final Duration REPEAT = Duration.ofSeconds(5);
+    public static final long REPEAT_NANOS = 5_000_000_000L;
 
     /** After this silence, an agent moves to another node. */
-    public static final Duration SILENCE_LIMIT = Duration.ofSeconds(12);
+    public static final long SILENCE_LIMIT_NANOS = 12_000_000_000L;
 
     /** For an incarnation that is not in the view. */
     public static OwnState absent(long view, long successor, @Nullable String reason) {

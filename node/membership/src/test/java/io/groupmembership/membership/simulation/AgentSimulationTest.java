@@ -12,17 +12,27 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The shipped agent keeps all properties with pods, seats, checks, commands and shards in one group. */
 class AgentSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 50;
+
     private static final int SEEDS = 200;
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofAgents));
+        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofAgents));
 
         assertThat(tally.violations())
                 .as("./gm simulate --only agents --seed tells the story of one")
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(20L * SEEDS);
+        assertThat(tally.handovers()).isGreaterThan(20L * QUICK_SEEDS);
+    }
+
+    /** Its monitors are older, so only the node itself can end that stream. */
+    @Test
+    void anAgentLeavesANodeThatIsOutOfTheConfiguration() {
+        assertThat(Simulation.run(Plan.ofAgents(2_196), Parts.PRODUCTION).violation())
+                .isEmpty();
     }
 
     static List<ShardMutation> mutations() {

@@ -21,17 +21,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A command that runs only on the leader is gone before the next one starts, and views follow the agents' checks. */
 class CommandSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 100;
+
     private static final int SEEDS = 500;
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofCommands));
+        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofCommands));
 
         assertThat(tally.violations())
                 .as("./gm simulate --only commands --seed tells the story of one")
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(3L * SEEDS);
+        assertThat(tally.handovers()).isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @ParameterizedTest

@@ -17,17 +17,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications never see two leaders, their tokens grow, and one of them leads in time. */
 class LeadSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 300;
+
     private static final int SEEDS = 1_000;
 
     @Test
-    void nothingBreaksInAThousandSeeds() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofLead));
+    void nothingBreaks() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofLead));
 
         assertThat(tally.violations())
                 .as("./gm simulate --only lead --seed tells the story of one")
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(3L * SEEDS);
+        assertThat(tally.handovers()).isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @Test

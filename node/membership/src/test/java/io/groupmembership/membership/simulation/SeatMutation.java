@@ -163,7 +163,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
     private static List<SeatMutation> ofLeader() {
         return List.of(
                 new SeatMutation("one expired seat is enough", ACCURACY, 0, votes(SeatMutation::expiredTwice)),
-                new SeatMutation("one hint is enough", "needless", 70, new Parts() {
+                new SeatMutation("one hint is enough", "needless", 390, new Parts() {
                     @Override
                     SeatVotes seatVotes(long nowNanos) {
                         return new SeatVotes(nowNanos) {

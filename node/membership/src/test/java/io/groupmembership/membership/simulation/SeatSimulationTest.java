@@ -12,17 +12,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with three seats are fenced before they are removed, are not harmed needlessly, and are replaced in time. */
 class SeatSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 100;
+
     private static final int SEEDS = 300;
 
     @Test
-    void nothingBreaksInThreeHundredSeeds() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofSeats));
+    void nothingBreaks() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofSeats));
 
         assertThat(tally.violations())
                 .as("./gm simulate --only seats --seed tells the story of one")
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(2L * SEEDS);
+        assertThat(tally.handovers()).isGreaterThan(2L * QUICK_SEEDS);
     }
 
     /** All nodes stall every two seconds, and a proposal that was repeated once a second always got lost. */

@@ -12,17 +12,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No shard has two owners, tokens grow, and in the end all shards are spread evenly. */
 class ShardSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 100;
+
     private static final int SEEDS = 300;
 
     @Test
-    void nothingBreaksInThreeHundredSeeds() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofShards));
+    void nothingBreaks() throws InterruptedException {
+        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofShards));
 
         assertThat(tally.violations())
                 .as("./gm simulate --only shards --seed tells the story of one")
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(20L * SEEDS);
+        assertThat(tally.handovers()).isGreaterThan(20L * QUICK_SEEDS);
     }
 
     /** A member joins 15 s before the end; a repeated request gives all shards back 27 s late. */

@@ -25,8 +25,9 @@ final class ViewStream {
 
     private final World world;
     private final Agent agent;
-    private final UUID instance;
+    private final Optional<UUID> instance;
     private final boolean isOwn;
+    private final boolean mayHaveOlderMonitor;
     private boolean isDue = true;
     private List<?> told = List.of();
     private long position;
@@ -40,7 +41,8 @@ final class ViewStream {
         this.node = node;
         this.incarnation = errand.incarnation();
         this.instance = errand.instance();
-        this.isOwn = !node.sendsWholeViews();
+        this.isOwn = instance.isPresent() && !node.sendsWholeViews();
+        this.mayHaveOlderMonitor = simulation.nodes().stream().anyMatch(Node::sendsWholeViews);
         this.following = errand.following();
         this.position = errand.after().orElse(-1);
     }
@@ -63,7 +65,7 @@ final class ViewStream {
             node.streams.add(this);
             flush();
             repeatLater();
-            if (!agent.hasLease()) {
+            if (!agent.hasLease() || (isOwn && mayHaveOlderMonitor)) {
                 endIfCutOff();
             }
         } else if (world.now() < untilNanos) {
@@ -73,7 +75,10 @@ final class ViewStream {
         }
     }
 
-    /** A node that has lost the others ends its streams. Older ones don't, which only an agent with a lease notices. */
+    /**
+     * A node that has lost the others ends its streams. Older ones don't, so that is left out if heartbeats can show what
+     * the stream misses. Those of an older monitor show no change of shards.
+     */
     private void endIfCutOff() {
         world.timer(node, world.now() + 2 * BARRIER_NANOS, () -> {
             if (!closed && !silent && !node.isUpToDate()) {
@@ -94,7 +99,7 @@ final class ViewStream {
 
     private void repeatLater() {
         if (isOwn && !closed && !silent) {
-            world.timer(node, world.now() + OwnState.REPEAT.toNanos(), () -> {
+            world.timer(node, world.now() + OwnState.REPEAT_NANOS, () -> {
                 if (!isDue && !closed && !urgent(ownState()).equals(told)) {
                     throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState());
                 }
@@ -105,7 +110,7 @@ final class ViewStream {
     }
 
     private OwnState ownState() {
-        return node.state.ownState(agent.group, agent.memberId, incarnation, instance);
+        return node.state.ownState(agent.group, agent.memberId, incarnation, instance.orElseThrow());
     }
 
     /** What must not wait for a repetition. */
@@ -196,7 +201,7 @@ final class ViewStream {
     void silence() {
         if (!silent) {
             silent = true;
-            long limitNanos = isOwn ? OwnState.SILENCE_LIMIT.toNanos() : SILENCE_NANOS;
+            long limitNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
             world.timer(agent, world.now() + limitNanos, () -> agent.calls.broke(this));
         }
     }

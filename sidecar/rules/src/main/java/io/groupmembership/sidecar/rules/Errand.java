@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.rules;
 import io.groupmembership.protocol.HostPort;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -13,8 +14,12 @@ public sealed interface Errand {
 
     record Join(Joining joining, Joining.Request request) implements Errand {}
 
-    /** @param after the last view that the member knows; empty if it needs a full view */
-    record Follow(Following following, long incarnation, UUID instance, OptionalLong after) implements Errand {}
+    /**
+     * @param instance empty to ask for all views of the group
+     * @param after the last view that the member knows; empty if it needs a full view
+     */
+    record Follow(Following following, long incarnation, Optional<UUID> instance, OptionalLong after)
+            implements Errand {}
 
     /** Would the application answer heartbeats now? For {@link Life#applicationAsked}. */
     record AskApplication() implements Errand {}

@@ -5,6 +5,7 @@ import io.groupmembership.protocol.lease.StreamLag;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * start with the change that added the member, so that a join into a large group does not require the whole view. If
  * they lack a change, a full view is requested.
  *
- * <p>It keeps its position while the agent repeats its join, so that no view is skipped.
+ * <p>It keeps its position while the agent repeats its join, so that it misses no change.
  */
 public final class Following implements Life.Stage {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(250);
@@ -65,11 +66,10 @@ public final class Following implements Life.Stage {
         agent.agenda.changed();
         // an older node must send at least one event, which shows what kind of stream it is
         long after = wasOwnState ? knownView - 1 : knownView;
+        // a job is skipped if another member has led since its join, which only the views in between show
+        Optional<UUID> instance = Optional.of(agent.now().instance()).filter(_ -> !agent.settings.skips());
         return Optional.of(new Errand.Follow(
-                this,
-                incarnation,
-                agent.now().instance(),
-                fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
+                this, incarnation, instance, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
     }
 
     void guard() {

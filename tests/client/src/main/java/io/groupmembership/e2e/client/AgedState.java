@@ -270,7 +270,7 @@ public final class AgedState {
 
     private void assertContentAt(NodeApi node, boolean sameVersions) throws IOException, InterruptedException {
         // after one linearizable read, the node has applied every earlier write
-        expect(200, call(() -> List.of(node), (one, all) -> one.get(api + "/kv?prefix=none", all)));
+        expect(404, call(() -> List.of(node), (one, all) -> one.get(api + "/kv/none", all)));
         inParallel(keys.values(), written -> {
             String key = written.value().key();
             Answer answer = read(node, api + "/kv/" + key);
