@@ -20,7 +20,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdmain"
 )
 
-var parts = []string{"speed", "members", "failover", "lock", "shards"}
+var parts = []string{"speed", "members", "agents", "failover", "lock", "shards"}
 
 type settings struct {
 	gm, before, java, zooKeeper, helix string
@@ -137,6 +137,9 @@ func compare(with settings) error {
 	}
 	if err == nil && slices.Contains(with.parts, "members") {
 		err = measureMembers(gm, etcd)
+	}
+	if err == nil && slices.Contains(with.parts, "agents") {
+		err = compareAgents(gm, etcd)
 	}
 	if err == nil && slices.Contains(with.parts, "failover") {
 		err = compareHandovers(here, gm, etcd, zooKeeper, with.rounds)

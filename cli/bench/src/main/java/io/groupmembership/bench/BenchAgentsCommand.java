@@ -1,5 +1,6 @@
 package io.groupmembership.bench;
 
+import java.io.PrintStream;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
@@ -92,8 +93,13 @@ final class BenchAgentsCommand implements Callable<Integer> {
             bytesBefore.ifPresent(
                     before -> more.put("bytesReceivedWhileJoining", bytesRead().orElse(before) - before));
             if (holdSeconds > 0) {
-                invocation.err().println("holding " + members + " members of " + group.name());
-                more.put("longestSecondsWithoutAllStreams", hold(crowd));
+                PrintStream err = invocation.err();
+                err.println("holding " + members + " members of " + group.name() + ", who joined in "
+                        + results.getLast().seconds() + " s");
+                double gapSeconds = hold(crowd);
+                err.println("held them: " + around.fenced.sum() + " were fenced, and streams were missing for at most "
+                        + gapSeconds + " s");
+                more.put("longestSecondsWithoutAllStreams", gapSeconds);
             }
             FutureTask<BenchResult> rollOut = new FutureTask<>(crowd::rollOut);
             Thread.ofVirtual().start(rollOut);

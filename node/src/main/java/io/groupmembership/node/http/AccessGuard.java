@@ -19,7 +19,6 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +32,6 @@ import java.util.function.Supplier;
  */
 @ApplicationScoped
 public class AccessGuard {
-    private static final Duration RECHECK = Duration.ofSeconds(30);
-
     private final Executor readers = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("gm-access-", 0).factory());
 
@@ -53,11 +50,6 @@ public class AccessGuard {
     /** Whether access is open, so that nothing needs a check. */
     public boolean isOpen() {
         return control.isOpen();
-    }
-
-    /** How often a stream's authorization is checked again, in milliseconds. */
-    public long recheckMillis() {
-        return RECHECK.toMillis();
     }
 
     /** Passes the request on, or answers it: 401, 403, 404, 405, 429 or 503. */

@@ -81,7 +81,7 @@ class MemberWatchers implements StateListener {
         }
     }
 
-    /** @param isLast whether the caller is no member, so that nothing follows */
+    /** @param isLast whether the member has left, so that this event ends the stream */
     private record Event(String type, Object data, boolean isLast) {}
 
     MemberWatchers(Replica replica, WatchStats stats, Shutdown shutdown) {
@@ -98,6 +98,10 @@ class MemberWatchers implements StateListener {
     }
 
     // ---- from any thread
+
+    int count() {
+        return watchers.size();
+    }
 
     /** Call this after a barrier. */
     void begin(MemberWatcher watcher) {

@@ -8,7 +8,6 @@ import io.groupmembership.node.OpenFiles;
 import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.AccessGuard;
 import io.groupmembership.node.http.Answers;
 import io.groupmembership.node.http.Connections;
 import io.groupmembership.node.http.HttpMemory;
@@ -51,7 +50,7 @@ public class WatchRoutes {
     private final MemberWatchers memberWatchers;
     private final MajorityCheck majority;
     private final WatchStats stats;
-    private final AccessGuard guard;
+    private final Rechecks rechecks;
     private final int mostWatchers;
     private final Quota streams;
     private final String clusterId;
@@ -63,13 +62,13 @@ public class WatchRoutes {
             MemberWatchers memberWatchers,
             MajorityCheck majority,
             WatchStats stats,
-            AccessGuard guard,
+            Rechecks rechecks,
             NodeSettings settings,
             NodeIdentity identity,
             HttpMemory memory) {
         this.clusterId = identity.cluster().clusterId();
         this.streams = memory.streams();
-        this.guard = guard;
+        this.rechecks = rechecks;
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
@@ -138,7 +137,7 @@ public class WatchRoutes {
         Watcher watcher = new Watcher(http, watched, stale, loop, position);
         loop.add(watcher);
         Answers.whenOver(http, watcher::close);
-        endWhenWithdrawn(http, watcher::end);
+        rechecks.ofWatcher(http, watcher::end);
         if (stale) {
             watcher.begin();
         } else {
@@ -182,7 +181,7 @@ public class WatchRoutes {
         keyWatchers.add(stream, new KeyCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
-        endWhenWithdrawn(http, end);
+        rechecks.ofWatcher(http, end);
         if (stale) {
             keyWatchers.begin(stream);
         } else {
@@ -210,7 +209,11 @@ public class WatchRoutes {
         takePlace(http, stale);
         Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
-        endWhenWithdrawn(http, end);
+        if (instance.isPresent()) {
+            rechecks.ofAgent(http, end);
+        } else {
+            rechecks.ofWatcher(http, end);
+        }
         (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
                 .onSuccess(_ -> memberWatchers.begin(watcher))
                 .onFailure(failure -> memberWatchers.end(watcher, failure));
@@ -235,21 +238,5 @@ public class WatchRoutes {
             throw Problems.unavailable(
                     "this node already serves its limit of " + mostWatchers + " watchers: use another node");
         }
-    }
-
-    /** Checks a stream's authorization regularly, and ends the stream if it was withdrawn. */
-    private void endWhenWithdrawn(RoutingContext http, Runnable end) {
-        if (guard.isOpen()) {
-            return;
-        }
-        long timer = http.vertx()
-                .setPeriodic(
-                        guard.recheckMillis(),
-                        _ -> guard.stillAllowed(http).onSuccess(allowed -> {
-                            if (!allowed) {
-                                end.run();
-                            }
-                        }));
-        Answers.whenOver(http, () -> http.vertx().cancelTimer(timer));
     }
 }

@@ -1,5 +1,8 @@
 package io.groupmembership.node.api;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -130,30 +133,48 @@ class AccessLimitsApiTest {
     @Tag("slow")
     void aStreamEndsWhenItsRightIsWithdrawn() throws Exception {
         String policy = Files.readString(PolicyNode.file());
+        UUID instance = UUID.randomUUID();
+        long incarnation = given().header("Authorization", "Bearer all-token")
+                .contentType("application/json")
+                .body(Map.of("memberId", "a", "address", "127.0.0.1:9", "heartbeat", "udp", "instance", instance))
+                .post(GROUP + "/members")
+                .jsonPath()
+                .getLong("incarnation");
         Vertx vertx = Vertx.vertx();
         try {
-            CompletableFuture<Integer> begun = new CompletableFuture<>();
-            CompletableFuture<Boolean> ended = new CompletableFuture<>();
-            vertx.createHttpClient()
-                    .request(HttpMethod.GET, port, "127.0.0.1", GROUP + "?watch=true")
-                    .map(request -> request.putHeader("Authorization", "Bearer reader-token"))
-                    .compose(HttpClientRequest::send)
-                    .onFailure(begun::completeExceptionally)
-                    .onSuccess(response -> {
-                        response.exceptionHandler(_ -> ended.complete(true))
-                                .endHandler(_ -> ended.complete(true))
-                                .handler(_ -> {});
-                        begun.complete(response.statusCode());
-                    });
-            assertThat(begun.get(10, TimeUnit.SECONDS)).isEqualTo(200);
+            CompletableFuture<?> ended = CompletableFuture.allOf(
+                    endOfStream(vertx, GROUP + "?watch=true"),
+                    endOfStream(
+                            vertx, GROUP + "?watch=true&memberId=a&incarnation=" + incarnation + "&instance=" + instance));
 
             Files.writeString(PolicyNode.file(), policy.replace("[get, watch]", "[get]"));
 
-            assertThat(ended.get(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended).succeedsWithin(Duration.ofSeconds(60));
             assertThat(get("reader-token", GROUP + "?watch=true").statusCode()).isEqualTo(403);
+            assertThat(get("reader-token", GROUP).jsonPath().getList("members.memberId"))
+                    .contains("a");
         } finally {
             Files.writeString(PolicyNode.file(), policy);
             vertx.close();
         }
+    }
+
+    /** Returns once the stream has begun. */
+    private CompletableFuture<Boolean> endOfStream(Vertx vertx, String path) throws Exception {
+        CompletableFuture<Integer> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        vertx.createHttpClient()
+                .request(HttpMethod.GET, port, "127.0.0.1", path)
+                .map(request -> request.putHeader("Authorization", "Bearer reader-token"))
+                .compose(HttpClientRequest::send)
+                .onFailure(begun::completeExceptionally)
+                .onSuccess(response -> {
+                    response.exceptionHandler(_ -> ended.complete(true))
+                            .endHandler(_ -> ended.complete(true))
+                            .handler(_ -> {});
+                    begun.complete(response.statusCode());
+                });
+        assertThat(begun.get(10, TimeUnit.SECONDS)).isEqualTo(200);
+        return ended;
     }
 }

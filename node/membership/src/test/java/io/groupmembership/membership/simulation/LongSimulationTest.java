@@ -27,7 +27,9 @@ class LongSimulationTest {
 
     private static void assertNothingBreaks(LongFunction<Plan> kind, long from, long count)
             throws InterruptedException {
-        assertThat(Seeds.run(from, count, Duration.ofHours(1), List.of(kind)).violations())
+        Seeds.Tally tally = Seeds.run(from, count, Duration.ofHours(1), List.of(kind));
+        assertThat(tally.handovers()).isGreaterThan(2 * count);
+        assertThat(tally.violations())
                 .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
                 .isEmpty();
     }

@@ -24,6 +24,12 @@ public final class Following implements Life.Stage {
     private static final Duration LASTING = Duration.ofSeconds(10);
     private static final int MAX_DOUBTS = 3;
 
+    private enum Subject {
+        UNKNOWN,
+        OWN_STATE,
+        WHOLE_GROUP
+    }
+
     final long incarnation;
     final StreamLag lag;
 
@@ -34,10 +40,8 @@ public final class Following implements Life.Stage {
     private long openedNanos;
     private boolean isCurrent;
 
-    /** What the last event was about; neither before the first. */
-    private boolean wasOwnState;
-
-    private boolean wasWholeGroup;
+    /** Of the last event. */
+    private Subject subject = Subject.UNKNOWN;
 
     /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
     private int doubts;
@@ -65,7 +69,7 @@ public final class Following implements Life.Stage {
         // from now on, there is a time to move it
         agent.agenda.changed();
         // an older node must send at least one event, which shows what kind of stream it is
-        long after = wasOwnState ? knownView - 1 : knownView;
+        long after = subject == Subject.OWN_STATE ? knownView - 1 : knownView;
         // a job is skipped if another member has led since its join, which only the views in between show
         Optional<UUID> instance = Optional.of(agent.now().instance()).filter(_ -> !agent.settings.skips());
         return Optional.of(new Errand.Follow(
@@ -88,7 +92,7 @@ public final class Following implements Life.Stage {
 
     /** Whether the member's shards need a stream of their own. */
     boolean lacksShards() {
-        return wasWholeGroup;
+        return subject == Subject.WHOLE_GROUP;
     }
 
     /** Whether a stream is open, and has brought a view. */
@@ -128,8 +132,7 @@ public final class Following implements Life.Stage {
     private void reached(@Nullable ShardList shards) {
         doubts = 0;
         isCurrent = true;
-        wasOwnState = shards != null;
-        wasWholeGroup = shards == null;
+        subject = shards == null ? Subject.WHOLE_GROUP : Subject.OWN_STATE;
         lag.reached(knownView, shards == null ? 0 : shards.position());
         if (shards != null) {
             agent.shards().lane().cancel();
