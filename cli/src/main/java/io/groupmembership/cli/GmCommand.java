@@ -9,6 +9,7 @@ import io.groupmembership.cli.groups.DrainCommand;
 import io.groupmembership.cli.groups.ExplainCommand;
 import io.groupmembership.cli.groups.GroupsCommand;
 import io.groupmembership.cli.groups.HistoryCommand;
+import io.groupmembership.cli.groups.LeadCommand;
 import io.groupmembership.cli.groups.LeaveCommand;
 import io.groupmembership.cli.groups.MembersCommand;
 import io.groupmembership.cli.groups.NodesCommand;
@@ -109,6 +110,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("check", () -> CheckCommand.commandLine(invocation));
         commands.put("join", () -> elsewhere(invocation, "join", "Join a group for as long as this command runs."));
         commands.put("drain", () -> new DrainCommand(invocation));
+        commands.put("lead", () -> new LeadCommand(invocation));
         commands.put("leave", () -> new LeaveCommand(invocation));
         commands.put("groups", () -> GroupsCommand.commandLine(invocation));
         commands.put("members", () -> new MembersCommand(invocation));

@@ -15,6 +15,7 @@ final class HelpExamples {
             Map.entry("check", "--server 10.0.0.1:7700"),
             Map.entry("check kubernetes", ""),
             Map.entry("drain", "payments worker-1"),
+            Map.entry("lead", "payments worker-2"),
             Map.entry("leave", "payments worker-1"),
             Map.entry("groups", "-n shop"),
             Map.entry("groups delete", "payments"),

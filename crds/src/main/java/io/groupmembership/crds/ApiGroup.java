@@ -23,5 +23,8 @@ public final class ApiGroup {
     /** On a {@link GroupMembershipCluster}: "true" to pause the operator, which then leaves its objects as they are. */
     public static final String PAUSED_ANNOTATION = NAME + "/paused";
 
+    /** On a {@code Group}: the member that is to lead. The operator asks the nodes once, and removes the annotation. */
+    public static final String MOVE_LEAD_ANNOTATION = NAME + "/move-lead";
+
     private ApiGroup() {}
 }

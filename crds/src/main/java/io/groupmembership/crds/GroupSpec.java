@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param service the name of a Service, without a selector, whose endpoints are the group's members
  * @param leaderService the name of another such Service, whose only endpoint is the group's leader
  * @param shards if absent, the group's shards stay as they are
+ * @param preempt whether a member with a higher priority takes the lead back
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -21,8 +22,19 @@ public record GroupSpec(
         @Nullable Integer maxMembers,
         @Nullable String service,
         @Nullable String leaderService,
-        @Nullable ShardsSpec shards) {
+        @Nullable ShardsSpec shards,
+        @Nullable Boolean preempt) {
     public static final GroupSpec EMPTY = new GroupSpec(null, null, null, null, null);
+
+    public GroupSpec(
+            @Nullable ClusterRef clusterRef,
+            @Nullable Heartbeat heartbeat,
+            @Nullable Integer maxMembers,
+            @Nullable String service,
+            @Nullable String leaderService,
+            @Nullable ShardsSpec shards) {
+        this(clusterRef, heartbeat, maxMembers, service, leaderService, shards, null);
+    }
 
     /** Without shards. */
     public GroupSpec(
@@ -35,27 +47,31 @@ public record GroupSpec(
     }
 
     public GroupSpec withShards(@Nullable ShardsSpec value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value, preempt);
+    }
+
+    public GroupSpec withPreempt(@Nullable Boolean value) {
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, shards, value);
     }
 
     public GroupSpec withClusterRef(@Nullable ClusterRef value) {
-        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards);
+        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards, preempt);
     }
 
     public GroupSpec withHeartbeat(@Nullable Heartbeat value) {
-        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards);
+        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards, preempt);
     }
 
     public GroupSpec withMaxMembers(@Nullable Integer value) {
-        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards);
+        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards, preempt);
     }
 
     public GroupSpec withService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards, preempt);
     }
 
     public GroupSpec withLeaderService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards, preempt);
     }
 
     /** The heartbeat of this group, with missing values from its cluster. */

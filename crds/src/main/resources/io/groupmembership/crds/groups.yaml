@@ -138,6 +138,9 @@ spec:
                   description: How many members the group may have, 1 to 100000. Defaults to 100000.
                   minimum: 1
                   maximum: 100000
+                preempt:
+                  type: boolean
+                  description: Whether a member with a higher priority takes the lead back, after 30 seconds. Defaults to false.
                 service:
                   type: string
                   description: The name of a Service in this namespace whose endpoints are the members. It must have no selector.

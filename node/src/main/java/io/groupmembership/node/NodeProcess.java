@@ -12,9 +12,11 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.monitor.HeartbeatDetector;
 import io.groupmembership.node.monitor.MemberKeys;
 import io.groupmembership.node.monitor.ProbeNetworks;
+import io.groupmembership.node.plans.LeadLoop;
+import io.groupmembership.node.plans.PlanLoop;
+import io.groupmembership.node.plans.ShardLoop;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.MissedHeartbeats;
-import io.groupmembership.node.shards.ShardLoop;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainText;
 import io.groupmembership.protocol.clock.BootClock;
@@ -29,6 +31,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +59,7 @@ public class NodeProcess {
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderDuty;
     private @Nullable PeerMessenger talk;
-    private final ShardLoop shards;
+    private final List<PlanLoop<?>> plans;
 
     @Inject
     public NodeProcess(
@@ -74,7 +77,7 @@ public class NodeProcess {
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
-        this.shards = new ShardLoop(raft);
+        this.plans = List.of(new ShardLoop(raft), new LeadLoop(raft));
         this.timing = timing;
         this.keys = keys;
         this.tls = tls;
@@ -115,10 +118,9 @@ public class NodeProcess {
                 new EvictionCauses(nodeId, pods, () -> raft.standing().leads());
         raft.addListener(causes);
         leading.setExplainer(causes::explained);
-        raft.addListener(shards);
         raft.start();
         leading.start();
-        shards.start();
+        plans.forEach(PlanLoop::start);
         LOG.info(
                 "{} of cluster {} serves {}, leases by {}",
                 identity.self().peerId(),
@@ -141,7 +143,7 @@ public class NodeProcess {
     }
 
     void stop(@Observes ShutdownEvent event) {
-        shards.close();
+        plans.forEach(PlanLoop::close);
         if (detector != null) {
             detector.stopBeating();
         }

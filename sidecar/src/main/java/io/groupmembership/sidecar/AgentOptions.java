@@ -57,6 +57,7 @@ record AgentOptions(
         Optional<WhileLeader.Options> whileLeader,
         Optional<Duration> perShard,
         boolean movesFailing,
+        int maxShards,
         Optional<CheckOptions> check,
         StopMethod stop,
         List<String> command)

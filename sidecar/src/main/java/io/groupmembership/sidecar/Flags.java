@@ -41,6 +41,10 @@ final class Flags {
           --keep                        for tcp and http without a COMMAND: readmit
                                         the member when it answers after a removal
           --metadata KEY=VALUE          published with the member; can be repeated     GM_METADATA (k=v,k=v)
+          --priority N                  of the members that can lead, the one with     GM_PRIORITY
+                                        the largest is next (-1000 to 1000; default: 0)
+          --max-shards N                take at most N shards. With 1, a group of K    GM_MAX_SHARDS
+                                        shards has K active members
           --listen HOST:PORT            serve the local API here: /v1/self, /v1/view,  GM_LISTEN
                                         /v1/watch, /v1/shards, and the paths of
                                         --probe-listen

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.PodRun;
@@ -119,6 +120,11 @@ final class OptionsReader {
         for (String entry : entries.isEmpty() ? new String[0] : entries.split(",", -1)) {
             addMetadata("GM_METADATA", entry.strip());
         }
+        String priority = value("--priority");
+        if (priority != null) {
+            check("--priority", LeadPriority.problem(priority));
+            addMetadata("--priority", LeadPriority.KEY + "=" + priority);
+        }
         for (Map.Entry<String, String> variable : POD_METADATA.entrySet()) {
             String value = environment.getOrDefault(variable.getKey(), "");
             if (!value.isEmpty()) {
@@ -193,6 +199,7 @@ final class OptionsReader {
                 whileLeader(mode.get()),
                 perShard(mode.get()),
                 isSet("--move-failing"),
+                maxShards(),
                 applicationCheck(mode.get()),
                 new SupervisionOptions(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
@@ -221,6 +228,15 @@ final class OptionsReader {
             requireLease("--per-shard", mode);
         }
         return stopTime;
+    }
+
+    private int maxShards() throws UsageException {
+        String text = valueOr("--max-shards", Integer.toString(Limits.SHARDS));
+        int most = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+        if (most < 1 || most > Limits.SHARDS) {
+            throw new UsageException("--max-shards: must be a number from 1 to " + Limits.SHARDS);
+        }
+        return most;
     }
 
     private void requireLease(String flag, HeartbeatMode mode) throws UsageException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.rules.OnFence;
@@ -109,6 +110,7 @@ class OptionsReaderTest {
                         java.util.Optional.empty(),
                         java.util.Optional.empty(),
                         false,
+                        Limits.SHARDS,
                         java.util.Optional.empty(),
                         StopMethod.USUAL,
                         List.of("./server", "--group", "other")));
@@ -317,6 +319,18 @@ class OptionsReaderTest {
                 .hasMessageStartingWith("GM_METADATA: must be key=value");
         assertThatThrownBy(() -> read(Map.of("GM_SERVER", "http://n:1"), "g", "--server", "ftp://n"))
                 .hasMessageStartingWith("--server: ");
+    }
+
+    @Test
+    void aPriorityBecomesMetadata() throws UsageException {
+        assertThat(read(Map.of("GM_PRIORITY", "-5"), "g").metadata())
+                .containsOnly(Map.entry("groupmembership.io/priority", "-5"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--priority, high", "--priority, 1001", "--priority, 1.5", "--max-shards, 0", "--max-shards, 65537"})
+    void aNumberOutOfRangeIsRefused(String flag, String value) {
+        assertThatThrownBy(() -> read(Map.of(), "g", flag, value)).hasMessageStartingWith(flag + ": must be a ");
     }
 
     @Test

@@ -1,15 +1,18 @@
 package io.groupmembership.cli.groups;
 
+import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,19 +53,30 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(names = "--undo", description = "Send it work again. It may lead when its turn comes.")
     private boolean undo;
 
+    @Option(names = "--wait", description = "Return only when it neither leads nor owns a shard.")
+    private boolean waits;
+
+    @Mixin
+    private final Waiting waiting = new Waiting();
+
     public DrainCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+        if (waits && undo) {
+            throw new CliFailure(ExitCode.USAGE, "--wait can't be combined with --undo");
+        }
         Request amend = Request.write(
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
                 Json.write(new AmendRequest(!undo, null, null, null)));
-        byte[] body = new NamedGroup(servers.client(invocation), namespace.namespace(), group)
-                .ask(amend)
-                .body();
+        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        byte[] body = named.ask(amend).body();
+        if (waits) {
+            waiting.until(() -> work(named));
+        }
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
             return ExitCode.OK;
@@ -70,6 +84,8 @@ public final class DrainCommand implements Callable<Integer> {
         AmendResponse amended = Json.read(body, AmendResponse.class);
         if (undo) {
             invocation.out().println(member + " gets work again");
+        } else if (waits) {
+            invocation.out().println(member + " is drained, and its work has stopped");
         } else if (amended.leadOrder() != 0) {
             invocation
                     .out()
@@ -79,5 +95,15 @@ public final class DrainCommand implements Callable<Integer> {
             invocation.out().println(member + " is drained");
         }
         return ExitCode.OK;
+    }
+
+    private Optional<String> work(NamedGroup named) {
+        if (named.leader().equals(Optional.of(member))) {
+            return Optional.of(member + " still leads: its application has not stopped");
+        }
+        return Optional.of(named.shardsOf(member))
+                .filter(shards -> shards > 0)
+                .map(shards -> member + " still owns " + Count.of(shards, "shard")
+                        + ": its application has not stopped, or no other member has room");
     }
 }

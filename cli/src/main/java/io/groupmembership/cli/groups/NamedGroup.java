@@ -8,19 +8,49 @@ import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.SilentMembers;
+import io.groupmembership.protocol.api.View;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The group that a command is about. Many answers of the nodes don't tell a missing group from an empty one. */
 record NamedGroup(ApiClient client, String namespace, String name) {
     /** False if that is unknown, for example because this caller may not read the group. */
     boolean isMissing() {
-        // a selector that matches nobody keeps the answer small
-        Request view = Request.get(ApiPath.group(namespace, name)).query("metadata", "groupmembership.io/nobody");
-        return aside(view)
+        return aside(viewWithoutMembers())
                 .filter(answer -> Refusal.hasCode(answer, "unknown-group"))
                 .isPresent();
+    }
+
+    Optional<String> leader() {
+        return Optional.ofNullable(
+                Json.read(ask(viewWithoutMembers()).body(), View.class).leader());
+    }
+
+    /** How many shards a member owns. A node that is too old for shards has none. */
+    int shardsOf(String memberId) {
+        Answer answer = client.send(Request.get(ApiPath.shards(namespace, name)));
+        return answer.status() == 404
+                ? 0
+                : Stream.ofNullable(Json.read(Refusal.orAnswer(answer).body(), ShardTable.class)
+                                .owners())
+                        .flatMap(List::stream)
+                        .filter(owner -> owner.memberId().equals(memberId))
+                        .mapToInt(owner -> owner.shards().size())
+                        .sum();
+    }
+
+    /** A selector that matches nobody keeps the answer small. */
+    private Request viewWithoutMembers() {
+        return Request.get(ApiPath.group(namespace, name)).query("metadata", "groupmembership.io/nobody");
+    }
+
+    /** An older node lists the silent members of all groups. */
+    boolean isAbout(SilentMembers.Silent silent, String memberId) {
+        return List.of(namespace, name, memberId)
+                .equals(List.of(silent.namespace(), silent.group(), silent.memberId()));
     }
 
     /** A question that only adds to what the command says, and so must not make it fail. */

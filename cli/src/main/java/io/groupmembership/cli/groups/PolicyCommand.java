@@ -63,6 +63,12 @@ public final class PolicyCommand implements Callable<Integer> {
             description = "1 keeps one monitor for each member. Otherwise a short lease gets three.")
     private Optional<Integer> seats = Optional.empty();
 
+    @Option(
+            names = "--preempt",
+            negatable = true,
+            description = "Whether a member with a higher priority takes the lead back, after 30 s.")
+    private @Nullable Boolean preempt;
+
     public PolicyCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -74,7 +80,11 @@ public final class PolicyCommand implements Callable<Integer> {
         byte[] body = Refusal.orAnswer(client.send(Request.get(path))).body();
         NamedGroup named = new NamedGroup(client, namespace.namespace(), group);
         boolean missing = named.isMissing();
-        boolean changes = interval != null || misses.isPresent() || maxMembers.isPresent() || seats.isPresent();
+        boolean changes = interval != null
+                || misses.isPresent()
+                || maxMembers.isPresent()
+                || seats.isPresent()
+                || preempt != null;
         if (changes) {
             Policy changed = changed(Json.read(body, Policy.class));
             byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
@@ -100,6 +110,9 @@ public final class PolicyCommand implements Callable<Integer> {
                             shown(policy.maxMembers()),
                             shown(Objects.requireNonNullElse(policy.seats(), 1)))
                     .print(invocation.out());
+            if (Boolean.TRUE.equals(policy.preempt())) {
+                invocation.out().println("a member with a higher priority takes the lead back");
+            }
         }
         return ExitCode.OK;
     }
@@ -110,7 +123,9 @@ public final class PolicyCommand implements Callable<Integer> {
                 misses.isPresent() ? misses.get() : now.misses(),
                 maxMembers.isPresent() ? maxMembers.get() : now.maxMembers(),
                 seats.orElse(null),
-                null);
+                null,
+                // never false, because older nodes refuse the field
+                Boolean.TRUE.equals(preempt == null ? now.preempt() : preempt) ? true : null);
     }
 
     private static String shown(@Nullable Integer number) {

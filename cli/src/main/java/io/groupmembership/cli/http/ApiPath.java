@@ -37,8 +37,12 @@ public final class ApiPath {
         return group(namespace, group) + "/members";
     }
 
-    public static String member(String namespace, String group, String memberId) {
+    public static void checkMember(String memberId) {
         check("member", memberId, Names.memberIdProblem(memberId));
+    }
+
+    public static String member(String namespace, String group, String memberId) {
+        checkMember(memberId);
         return members(namespace, group) + "/" + Request.encoded(memberId);
     }
 
@@ -47,7 +51,7 @@ public final class ApiPath {
     }
 
     public static String removal(String namespace, String group, String memberId) {
-        check("member", memberId, Names.memberIdProblem(memberId));
+        checkMember(memberId);
         return group(namespace, group) + "/removals/" + Request.encoded(memberId);
     }
 

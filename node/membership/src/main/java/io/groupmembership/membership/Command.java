@@ -205,6 +205,17 @@ public sealed interface Command {
     record Amend(GroupKey group, String memberId, OptionalLong incarnation, List<Amendment> amendments)
             implements Command {}
 
+    /**
+     * Makes a member next in line for the lead.
+     *
+     * @param token of the leader; refused if another one leads by now
+     * @param now whether to ask the leader to hand over, too
+     */
+    record MoveLead(GroupKey group, long token, String memberId, long incarnation, boolean now) implements Command {
+        /** Each member that is passed over asks for a new token, so their number is limited. */
+        public static final int MAX_PASSED = 1_000;
+    }
+
     /** A change of a member. */
     sealed interface Amendment {
         /** Whether an operator has drained it: it gets no more work. */

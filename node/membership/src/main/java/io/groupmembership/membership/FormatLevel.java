@@ -29,7 +29,7 @@ public enum FormatLevel {
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
      * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and
-     * which shards fail.
+     * which shards fail. The lead can be moved.
      */
     SEAT_MOVES(8, 9);
 
@@ -62,9 +62,10 @@ public enum FormatLevel {
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
             case Command.IfLeader _ -> CONDITIONS;
+            case Command.PutPolicy put when put.policy().preempts() -> SEAT_MOVES;
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
-            case Command.MoveSeats _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;
+            case Command.MoveSeats _, Command.MoveLead _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;
             case Command.PutShards _, Command.MoveShards _, Command.IfOwner _ -> SHARDS;
             case Command.ReportShards report -> report.failures().isPresent() ? SEAT_MOVES : SHARDS;
             case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;

@@ -10,8 +10,9 @@ import io.groupmembership.protocol.Limits;
  * @param misses how many unanswered heartbeats in a row count as a crash, 1 to {@value #MAX_MISSES}
  * @param maxMembers how many members the group may have, 1 to a million
  * @param seats chosen by the node that accepts the policy, because the choice depends on its settings
+ * @param preempts whether a member with a higher priority takes the lead back
  */
-public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats) {
+public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats, boolean preempts) {
     public static final long MIN_INTERVAL_MILLIS = 100;
     public static final long MAX_INTERVAL_MILLIS = 60_000;
     public static final int MAX_MISSES = 10;
@@ -41,8 +42,16 @@ public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats
         this(intervalMillis, misses, maxMembers, Seats.ONE);
     }
 
+    public GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats) {
+        this(intervalMillis, misses, maxMembers, seats, false);
+    }
+
     public GroupPolicy with(Seats otherSeats) {
-        return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats);
+        return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats, preempts);
+    }
+
+    public GroupPolicy preempting(boolean does) {
+        return new GroupPolicy(intervalMillis, misses, maxMembers, seats, does);
     }
 
     /** Whether this member gets three seats, if there is room. */

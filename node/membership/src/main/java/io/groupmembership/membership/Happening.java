@@ -23,7 +23,10 @@ public enum Happening {
     /** Like {@link #CHANGED}: it may have been so before. */
     IS_DRAINED("is drained", "are drained"),
     IS_NOT_READY("is not ready", "are not ready"),
-    IS_READY("is ready", "are ready");
+    IS_READY("is ready", "are ready"),
+    ASKED_TO_YIELD("was asked to hand over the lead", "were asked to hand over the lead"),
+    HANDED_OVER("handed over the lead on request", "handed over the lead on request"),
+    PASSED_OVER("was passed over for the lead", "were passed over for the lead");
 
     private final String ofOne;
     private final String ofSeveral;
@@ -51,6 +54,9 @@ public enum Happening {
         }
         if (was.unready() != is.unready()) {
             return is.unready() ? NOT_READY : READY;
+        }
+        if (was.order() != is.order() && was.yields()) {
+            return HANDED_OVER;
         }
         if (was.order() != is.order()) {
             return is.order() == LeadEligibility.NEVER ? GAVE_UP : IN_LINE;

@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param drained whether an operator has drained it: it gets no more work
  * @param unready whether its application is not ready for work
  * @param order the member with the smallest order leads; with {@link #NEVER} it never leads
+ * @param yields whether it was asked to hand over the lead that it has with this order
  */
-public record LeadEligibility(boolean drained, boolean unready, long order) {
+public record LeadEligibility(boolean drained, boolean unready, long order, boolean yields) {
     public static final long NEVER = 0;
 
     /** For a member that joins before its application is ready. */
@@ -21,6 +22,10 @@ public record LeadEligibility(boolean drained, boolean unready, long order) {
 
     /** For a member that may get work, but must not lead. */
     public static final LeadEligibility FOLLOWS = new LeadEligibility(false, false, NEVER);
+
+    public LeadEligibility(boolean drained, boolean unready, long order) {
+        this(drained, unready, order, false);
+    }
 
     /** The leading member, given the members in join order. */
     public static Optional<Member> leads(Iterable<Member> members) {
@@ -44,5 +49,13 @@ public record LeadEligibility(boolean drained, boolean unready, long order) {
 
     public LeadEligibility inOrder(long newOrder) {
         return new LeadEligibility(drained, unready, newOrder);
+    }
+
+    public LeadEligibility with(boolean isDrained, boolean isUnready) {
+        return new LeadEligibility(isDrained, isUnready, order, yields);
+    }
+
+    public LeadEligibility yielding(boolean isAsked) {
+        return new LeadEligibility(drained, unready, order, isAsked);
     }
 }

@@ -1,6 +1,7 @@
 package io.groupmembership.membership;
 
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +154,7 @@ public record Member(
     }
 
     public Member leading(LeadEligibility next) {
-        boolean usual = !next.drained() && !next.unready() && next.order() == incarnation;
+        boolean usual = !next.drained() && !next.unready() && !next.yields() && next.order() == incarnation;
         return new Member(
                 spec,
                 incarnation,
@@ -179,6 +180,15 @@ public record Member(
     /** Whether it must not lead. */
     public boolean isHeldBack() {
         return leading != null && leading.holdsBack(spec);
+    }
+
+    /** Whether it is in line for the lead, and not on its way out. */
+    public boolean isCandidate() {
+        return leadOrder() != LeadEligibility.NEVER && revocation == null;
+    }
+
+    public int priority() {
+        return LeadPriority.of(spec.metadata());
     }
 
     /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */

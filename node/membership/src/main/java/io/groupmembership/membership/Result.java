@@ -98,7 +98,11 @@ public sealed interface Result {
         TOO_MANY_LIMITS,
         UNKNOWN_NAMESPACE,
         /** The number is how many members the namespace has. */
-        NAMESPACE_NOT_EMPTY;
+        NAMESPACE_NOT_EMPTY,
+        /** The member is held back, on its way out, or without a token. */
+        CANNOT_LEAD,
+        /** The number is how many members may be ahead of the one that is to lead. */
+        TOO_MANY_AHEAD;
 
         /** The limit of a namespace that was reached, if that is the reason. */
         public Optional<NamespaceLimit> limit() {

@@ -57,6 +57,7 @@ public final class Operations {
             Operation.of("GET", "/v1/removals", "list", "removals"),
             Operation.of("GET", GROUP + "/removals", "list", "removals", "group"),
             Operation.of("GET", GROUP + "/leaders", "list", "removals", "group"),
+            Operation.of("POST", GROUP + "/leaders", "update", "members", "group"),
             Operation.of("GET", GROUP + "/removals/{memberId}", "get", "removals", "group", "memberId"),
             Operation.of("POST", GROUP + "/members", "create", "members", "group"),
             Operation.of("POST", GROUP + "/members:batch", "create", "members", "group"),

@@ -8,6 +8,7 @@ import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.not;
 import static org.hamcrest.Matchers.nullValue;
 
+import io.groupmembership.protocol.api.Problem;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
@@ -75,6 +76,41 @@ class AmendApiTest {
                 .body("members[0].metadata.weight", equalTo("2"));
         amend("a", "{\"metadata\":{}}").statusCode(200).body("view", equalTo(4));
         given().get(path).then().body("members[0].metadata.weight", nullValue());
+    }
+
+    private ValidatableResponse moveLead(String body) {
+        return given().contentType("application/json")
+                .body(body)
+                .post(path + "/leaders")
+                .then();
+    }
+
+    @Test
+    void theLeadMovesOnRequestUnlessAnotherTokenLeads() {
+        int a = join("a", "");
+        join("b", "");
+        int c = join("c", "");
+
+        moveLead("{\"memberId\":\"c\",\"token\":" + a + "}").statusCode(200).body("token", equalTo(c));
+        moveLead("{\"memberId\":\"b\",\"token\":" + a + "}").statusCode(409);
+
+        given().get(path).then().body("leader", equalTo("c"));
+        given().get(path + "/leaders").then().body("terms[1].end.reason", equalTo("handed-over"));
+    }
+
+    @Test
+    void aWrongChoiceOfALeaderIsRefused() {
+        join("a", "");
+        join("b", ",\"ready\":false");
+
+        moveLead("{}").statusCode(400).body("field", equalTo("memberId"));
+        moveLead("{\"memberId\":\"a b\"}").statusCode(400).body("field", equalTo("memberId"));
+        moveLead("{\"memberId\":\"a\",\"token\":0}").statusCode(400).body("field", equalTo("token"));
+        moveLead("{\"memberId\":\"x\"}").statusCode(404);
+        moveLead("{\"memberId\":\"b\"}").statusCode(409).body("type", equalTo(Problem.TYPE_PREFIX + "cannot-lead"));
+        amend("a", "{\"metadata\":{\"groupmembership.io/priority\":\"high\"}}")
+                .statusCode(400)
+                .body("field", equalTo("metadata.groupmembership.io/priority"));
     }
 
     @Test

@@ -141,6 +141,10 @@ public final class GroupMirror implements AutoCloseable {
         scheduler
                 .queue("silent", new WorkQueue<>(new WriteWindow(1), SILENCES), silences)
                 .changed(cluster.key());
+        WriteScheduler.Queue<GroupKey> heirs = scheduler.queue(
+                "heir",
+                new WorkQueue<>(objects.groupWrites(), LEADERS),
+                new HeirWork(cluster, objects, api, new GroupWriter(kubernetes), events));
         this.changes = new ObjectChanges(
                 cluster.key(),
                 objects,
@@ -148,6 +152,7 @@ public final class GroupMirror implements AutoCloseable {
                 slices,
                 policies,
                 shards,
+                heirs,
                 statuses,
                 labels,
                 policyWork,

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param autoCreated whether the operator created it
  * @param marked whether somebody has added a label, an annotation or an owner, as Helm does
  * @param hasOldLabel whether it has the label that older operators set, which keeps Helm from adopting it
+ * @param heir the member that somebody wants to lead
  * @param status without those lists
  * @param listsHash the hash of the lists
  */
@@ -41,6 +42,7 @@ record GroupObject(
         boolean autoCreated,
         boolean marked,
         boolean hasOldLabel,
+        Optional<String> heir,
         GroupSpec spec,
         GroupStatus status,
         int listsHash)
@@ -64,6 +66,7 @@ record GroupObject(
                         || Stream.concat(labels.entrySet().stream(), annotations.entrySet().stream())
                                 .anyMatch(GroupObject::isMark),
                 autoCreated && ApiGroup.OPERATOR.equals(labels.get(ApiGroup.MANAGED_BY_LABEL)),
+                Optional.ofNullable(annotations.get(ApiGroup.MOVE_LEAD_ANNOTATION)),
                 group.getSpec(),
                 withoutLists(status),
                 hashOfLists(status));

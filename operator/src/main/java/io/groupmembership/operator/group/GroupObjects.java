@@ -185,6 +185,13 @@ public final class GroupObjects implements AutoCloseable {
         return groups.get(key.namespace(), key.name());
     }
 
+    /** The object, if its wishes count in this cluster. */
+    Optional<GroupObject> managed(GroupKey key, MirroredCluster cluster) {
+        return group(key)
+                .filter(object -> object.cluster().equals(Optional.of(cluster.key())) && !object.beingDeleted())
+                .filter(_ -> verdict(key.namespace(), cluster.resource()) == NamespaceVerdict.ALLOWED);
+    }
+
     public GroupTies ties(String namespace, String group) {
         return groups.get(namespace, group)
                 .map(object -> GroupTies.of(namespace, object.spec(), object.status()))

@@ -12,6 +12,7 @@ import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.ServerSideApply;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,6 +68,22 @@ final class GroupWriter {
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"metadata\":{\"resourceVersion\":\"" + object.resourceVersion() + "\",\"labels\":{\""
                                 + ApiGroup.MANAGED_BY_LABEL + "\":null}}}");
+    }
+
+    /** Fails if the object is another one by now, or names another heir. */
+    void dropHeir(GroupObject object) {
+        String path = "/metadata/annotations/" + ApiGroup.MOVE_LEAD_ANNOTATION.replace("/", "~1");
+        List<Map<String, String>> steps = List.of(
+                Map.of("op", "test", "path", "/metadata/uid", "value", object.uid()),
+                Map.of("op", "test", "path", path, "value", object.heir().orElseThrow()),
+                Map.of("op", "remove", "path", path));
+        kubernetes
+                .resources(Group.class)
+                .inNamespace(object.namespace())
+                .withName(object.name())
+                .patch(
+                        PatchContext.of(PatchType.JSON),
+                        kubernetes.getKubernetesSerialization().asJson(steps));
     }
 
     /**

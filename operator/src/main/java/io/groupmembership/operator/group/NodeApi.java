@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.api.LeadRequest;
 import io.groupmembership.protocol.api.Leaders;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads and sets policies and shards at the nodes, and asks who is silent, and why memberships and terms ended. */
+/** Sets policies, shards and leaders at the nodes, and asks who is silent, and why memberships and terms ended. */
 final class NodeApi {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -87,13 +88,28 @@ final class NodeApi {
                 "PUT", path(group) + "/shards", Map.of(), JSON.writeValueAsBytes(new ShardSettings(count))));
     }
 
-    private byte[] accepted(Request request) throws InterruptedException, IOException {
-        var answer = node.ask(request, response -> {
+    /** Returns the reason if the nodes refuse. */
+    Optional<String> moveLead(GroupKey group, String memberId) throws InterruptedException, IOException {
+        var answer = decided(new Request(
+                "POST", path(group) + "/leaders", Map.of(), JSON.writeValueAsBytes(new LeadRequest(memberId, null))));
+        if (answer.status() == 200) {
+            return Optional.empty();
+        }
+        boolean isTooOld = answer.status() == 405 || answer.code().equals("not-found");
+        return Optional.of(isTooOld ? "a node is too old for that" : detail(answer));
+    }
+
+    private io.groupmembership.client.http.Answer decided(Request request) throws InterruptedException, IOException {
+        return node.ask(request, response -> {
             if (response.status() == 429 || (response.status() >= 500 && response.status() != 507)) {
                 throw new IOException(detail(response));
             }
             return response;
         });
+    }
+
+    private byte[] accepted(Request request) throws InterruptedException, IOException {
+        var answer = decided(request);
         if (answer.status() != 200) {
             throw new IOException(answer.status() == 404 ? "a node is too old for shards" : detail(answer));
         }

@@ -25,6 +25,7 @@ final class ObjectChanges implements AutoCloseable {
     private final SliceWork.Queues slices;
     private final WriteScheduler.Queue<GroupKey> policies;
     private final WriteScheduler.Queue<GroupKey> shards;
+    private final WriteScheduler.Queue<GroupKey> heirs;
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> labels;
     private final PolicyWork policyWork;
@@ -45,6 +46,7 @@ final class ObjectChanges implements AutoCloseable {
             SliceWork.Queues slices,
             WriteScheduler.Queue<GroupKey> policies,
             WriteScheduler.Queue<GroupKey> shards,
+            WriteScheduler.Queue<GroupKey> heirs,
             WriteScheduler.Queue<GroupKey> statuses,
             WriteScheduler.Queue<GroupKey> labels,
             PolicyWork policyWork,
@@ -56,6 +58,7 @@ final class ObjectChanges implements AutoCloseable {
         this.slices = slices;
         this.policies = policies;
         this.shards = shards;
+        this.heirs = heirs;
         this.statuses = statuses;
         this.labels = labels;
         this.policyWork = policyWork;
@@ -94,6 +97,9 @@ final class ObjectChanges implements AutoCloseable {
         boolean specChanged = !before.map(GroupObject::generation).equals(after.map(GroupObject::generation))
                 || !before.map(GroupObject::uid).equals(after.map(GroupObject::uid))
                 || !before.flatMap(GroupObject::cluster).equals(after.flatMap(GroupObject::cluster));
+        if (specChanged || !before.flatMap(GroupObject::heir).equals(after.flatMap(GroupObject::heir))) {
+            after.map(GroupObject::key).ifPresent(heirs::changed);
+        }
         if (after.isEmpty()) {
             before.map(GroupObject::key).ifPresent(statusWork::deleted);
         }
@@ -171,6 +177,7 @@ final class ObjectChanges implements AutoCloseable {
         objects.groups().all().filter(object -> which.test(object.key())).forEach(object -> {
             statuses.refresh(object.key());
             policies.refresh(object.key());
+            heirs.refresh(object.key());
             if (object.spec().shards() != null) {
                 shards.refresh(object.key());
             }

@@ -23,7 +23,11 @@ sealed interface PolicyDecision {
         return new Policy(
                 heartbeat.intervalMillisOrDefault(),
                 heartbeat.missesOrDefault(),
-                maxMembers == null ? Limits.DEFAULT_MAX_MEMBERS : maxMembers);
+                maxMembers == null ? Limits.DEFAULT_MAX_MEMBERS : maxMembers,
+                null,
+                null,
+                // never false, because older nodes refuse the field
+                Boolean.TRUE.equals(group.preempt()) ? true : null);
     }
 
     /** Whether it is the policy that the nodes give a group that has none. */
@@ -35,7 +39,8 @@ sealed interface PolicyDecision {
     static PolicyDecision of(Policy wanted, Policy current) {
         boolean same = Objects.equals(wanted.intervalMillis(), current.intervalMillis())
                 && Objects.equals(wanted.misses(), current.misses())
-                && Objects.equals(wanted.maxMembers(), current.maxMembers());
+                && Objects.equals(wanted.maxMembers(), current.maxMembers())
+                && Objects.equals(wanted.preempt(), current.preempt());
         return same ? new InForce() : new Put(wanted);
     }
 }

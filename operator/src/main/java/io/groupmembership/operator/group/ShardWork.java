@@ -1,7 +1,6 @@
 package io.groupmembership.operator.group;
 
 import io.groupmembership.crds.ShardsSpec;
-import io.groupmembership.operator.group.GroupFacts.NamespaceVerdict;
 import io.groupmembership.operator.group.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.WriteScheduler.Turn;
 import io.groupmembership.operator.group.follow.GroupKey;
@@ -53,10 +52,8 @@ final class ShardWork implements WriteScheduler.Work<GroupKey> {
 
     @Override
     public Turn decide(GroupKey key) {
-        Optional<ShardsSpec> spec = objects.group(key)
-                .filter(object -> object.cluster().equals(Optional.of(cluster.key())) && !object.beingDeleted())
-                .filter(_ -> objects.verdict(key.namespace(), cluster.resource()) == NamespaceVerdict.ALLOWED)
-                .map(object -> object.spec().shards());
+        Optional<ShardsSpec> spec =
+                objects.managed(key, cluster).map(object -> object.spec().shards());
         if (spec.isEmpty()) {
             seen.remove(key);
             owners.remove(key);

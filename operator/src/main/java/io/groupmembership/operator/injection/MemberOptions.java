@@ -7,6 +7,7 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.SidecarTemplate.Readiness;
 import io.groupmembership.crds.SidecarTemplate.Startup;
 import io.groupmembership.operator.injection.Refusal.Reason;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.PodRun;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +51,7 @@ record MemberOptions(
                             MemberPod.ON_FENCE_ANNOTATION,
                             MemberPod.PASS_THROUGH_ANNOTATION,
                             MemberPod.PORT_ANNOTATION,
+                            MemberPod.PRIORITY_ANNOTATION,
                             MemberPod.READINESS_ANNOTATION,
                             MemberPod.RUN_ANNOTATION,
                             MemberPod.STARTUP_ANNOTATION))
@@ -70,9 +72,27 @@ record MemberOptions(
                 word(MemberPod.STARTUP_ANNOTATION, annotations, Startup.values()),
                 word(MemberPod.READINESS_ANNOTATION, annotations, Readiness.values()),
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION)),
-                MetadataAnnotation.checked(annotations.getOrDefault(MemberPod.METADATA_ANNOTATION, "")),
+                metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
                 WhileLeader.read(pod));
+    }
+
+    /** The priority is an entry of the metadata, which sidecars of all releases pass on. */
+    private static String metadata(Map<String, String> annotations) throws RefusedException {
+        String entries = annotations.getOrDefault(MemberPod.METADATA_ANNOTATION, "");
+        String priority = annotations.get(MemberPod.PRIORITY_ANNOTATION);
+        if (priority == null) {
+            return MetadataAnnotation.checked(entries);
+        }
+        Optional<String> problem = LeadPriority.problem(priority.strip());
+        if (problem.isPresent()) {
+            throw new RefusedException(
+                    Reason.INVALID_ANNOTATION,
+                    "annotation " + MemberPod.PRIORITY_ANNOTATION + " " + problem.get() + ", not "
+                            + Refusal.quoted(priority));
+        }
+        return MetadataAnnotation.checked(
+                (entries.isBlank() ? "" : entries + ",") + LeadPriority.KEY + "=" + priority.strip());
     }
 
     /** The cluster as written, without surrounding spaces. */

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.PodRun;
 import java.time.Instant;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ public final class MemberPod {
     public static final String CONTAINERS_ANNOTATION = PodRun.CONTAINERS_ANNOTATION;
     public static final String LEAD_ANNOTATION = PodRun.LEAD_ANNOTATION;
     public static final String DRAIN_ANNOTATION = ApiGroup.NAME + "/drain";
+    public static final String PRIORITY_ANNOTATION = LeadPriority.KEY;
     public static final String METADATA_ANNOTATION = ApiGroup.NAME + "/metadata";
     public static final String ON_FENCE_ANNOTATION = ApiGroup.NAME + "/on-fence";
     public static final String STOP_TIME_ANNOTATION = ApiGroup.NAME + "/stop-time";

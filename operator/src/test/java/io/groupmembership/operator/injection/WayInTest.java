@@ -27,8 +27,16 @@ final class WayInTest {
                 .isEqualTo(new WayIn.Operator(81, Map.of("a", "b=c", "d", ""), Optional.empty()));
     }
 
+    @Test
+    void aPriorityIsAnEntryOfTheMetadata() {
+        assertThat(of(POD.replace("{}", "{groupmembership.io/priority: ' -3', groupmembership.io/metadata: 'a=b'}")))
+                .isEqualTo(new WayIn.Operator(
+                        80, Map.of("a", "b", "groupmembership.io/priority", "-3"), Optional.empty()));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            {}                  | {groupmembership.io/priority: high} | must be a whole number
             hostNetwork: false  | hostNetwork: true            | the host's network
             containerPort: 80   | containerPort: 80, protocol: UDP | no TCP port
             namespace: shop     | namespace: kube-system       | switched off

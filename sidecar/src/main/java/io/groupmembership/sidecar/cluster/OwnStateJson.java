@@ -19,6 +19,7 @@ public final class OwnStateJson {
         boolean drained = false;
         boolean ready = false;
         long leadOrder = 0;
+        boolean yields = false;
         boolean boundToRun = false;
         ShardList shards = null;
         try (JsonParser json = ClusterJson.parser(data)) {
@@ -32,6 +33,7 @@ public final class OwnStateJson {
                     case "drained" -> drained = json.getBooleanValue();
                     case "ready" -> ready = json.getBooleanValue();
                     case "leadOrder" -> leadOrder = ClusterJson.number(json);
+                    case "yields" -> yields = json.getBooleanValue();
                     case "boundToRun" -> boundToRun = json.getBooleanValue();
                     case "shards" -> shards = ShardJson.list(json);
                     default -> json.skipChildren();
@@ -39,6 +41,6 @@ public final class OwnStateJson {
             }
         }
         ClusterJson.expect(view >= 0);
-        return new OwnState(view, incarnation, reason, leads, drained, ready, leadOrder, boundToRun, shards);
+        return new OwnState(view, incarnation, reason, leads, drained, ready, leadOrder, yields, boundToRun, shards);
     }
 }

@@ -27,7 +27,7 @@ public record Leaders(boolean recorded, List<Term> terms) {
      * How a term ended.
      *
      * @param view the first view after it
-     * @param reason left, crashed, evicted, replaced, drained, not-ready, gave-up, recovered or restored
+     * @param reason left, crashed, evicted, replaced, drained, not-ready, gave-up, handed-over, recovered or restored
      * @param why the reason in words that follow the member's name, as in "was drained"
      */
     public record TermEnd(long view, String at, String reason, String why) {}

@@ -9,13 +9,24 @@ import org.jspecify.annotations.Nullable;
  * @param seats the number of nodes that monitor each member. In a request, 1 forbids three. In an answer it is 3, or
  *     absent for one
  * @param warning in an answer: why members have one seat, although the policy needs three
+ * @param preempt whether a member with a higher priority takes the lead back. In an answer it is true, or absent
  */
 public record Policy(
         @Nullable Long intervalMillis,
         @Nullable Integer misses,
         @Nullable Integer maxMembers,
         @Nullable Integer seats,
-        @Nullable String warning) {
+        @Nullable String warning,
+        @Nullable Boolean preempt) {
+    public Policy(
+            @Nullable Long intervalMillis,
+            @Nullable Integer misses,
+            @Nullable Integer maxMembers,
+            @Nullable Integer seats,
+            @Nullable String warning) {
+        this(intervalMillis, misses, maxMembers, seats, warning, null);
+    }
+
     public Policy(@Nullable Long intervalMillis, @Nullable Integer misses, @Nullable Integer maxMembers) {
         this(intervalMillis, misses, maxMembers, null, null);
     }

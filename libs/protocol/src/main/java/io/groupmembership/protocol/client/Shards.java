@@ -1,5 +1,6 @@
 package io.groupmembership.protocol.client;
 
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ShardHash;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
@@ -50,6 +51,7 @@ public final class Shards implements AutoCloseable {
     }
 
     private final AgentCalls agent;
+    private final int maxShards;
     private final Handler handler;
     private final LeaseClock clock = BootClock.system();
     private final Thread asking = daemon("shards refresh", this::ask);
@@ -62,14 +64,27 @@ public final class Shards implements AutoCloseable {
     private volatile long done;
     private volatile boolean closed;
 
-    private Shards(URI agent, Handler handler) {
+    private Shards(URI agent, int maxShards, Handler handler) {
+        this.maxShards = maxShards;
         this.agent = new AgentCalls(agent);
         this.handler = handler;
     }
 
     /** @param agent the URL of this process's agent, as in {@code http://127.0.0.1:7117} */
     public static Shards of(URI agent, Handler handler) {
-        Shards shards = new Shards(agent, handler);
+        return of(agent, Limits.SHARDS, handler);
+    }
+
+    /**
+     * The same for a process that takes only so many shards. With 1, a group of K shards has K active members.
+     *
+     * @throws IllegalArgumentException unless {@code maxShards} is 1 to 65,536
+     */
+    public static Shards of(URI agent, int maxShards, Handler handler) {
+        if (maxShards < 1 || maxShards > Limits.SHARDS) {
+            throw new IllegalArgumentException("maxShards must be 1 to " + Limits.SHARDS + ", not " + maxShards);
+        }
+        Shards shards = new Shards(agent, maxShards, handler);
         shards.asking.start();
         shards.calling.start();
         return shards;
@@ -136,7 +151,7 @@ public final class Shards implements AutoCloseable {
     }
 
     private ShardsAnswer request(String after) throws IOException {
-        ShardsAnswer answer = ShardsAnswer.read(agent.shards(after + "&done=" + done));
+        ShardsAnswer answer = ShardsAnswer.read(agent.shards(after + "&capacity=" + maxShards + "&done=" + done));
         synchronized (this) {
             latest = answer.isNewerThan(latest) ? answer : latest;
             notifyAll();

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation the agent's own while it is a member, otherwise that of a successor, or 0
  * @param reason why the agent's incarnation has left; null if it has not, or if that is no longer on record
  * @param leadOrder the member with the lowest order leads; 0 if it can't lead
+ * @param yields whether it was asked to hand the lead over
  * @param boundToRun whether the nodes have bound it to a run of its pod's application
  * @param shards with the position of this state; null unless it is a member
  */
@@ -20,6 +21,7 @@ public record OwnState(
         boolean drained,
         boolean ready,
         long leadOrder,
+        boolean yields,
         boolean boundToRun,
         @Nullable ShardList shards) {
     /** The type of the event. */
@@ -33,6 +35,6 @@ public record OwnState(
 
     /** For an incarnation that is not in the view. */
     public static OwnState absent(long view, long successor, @Nullable String reason) {
-        return new OwnState(view, successor, reason, false, false, false, 0, false, null);
+        return new OwnState(view, successor, reason, false, false, false, 0, false, false, null);
     }
 }

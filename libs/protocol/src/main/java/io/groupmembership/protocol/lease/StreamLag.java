@@ -8,7 +8,9 @@ package io.groupmembership.protocol.lease;
  * that state changed. Older nodes have neither such streams nor such heartbeats. With them, a later view number is the
  * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a stream
  * brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each move
- * that brings no view, so that slow nodes get the time to answer.
+ * that brings no view, so that slow nodes get the time to answer. Once a node has sent the own state of a member without
+ * a lease, the agent waits for its repetition instead. Otherwise the agents that an overload has fenced would
+ * keep it up by reconnecting.
  *
  * <p>Not thread-safe.
  */
@@ -35,6 +37,9 @@ public class StreamLag {
     private long progressNanos;
     private long patienceNanos = SECOND_NANOS;
     private int moves;
+
+    /** 0 unless the present stream has brought the state of a member without a lease. */
+    private long fencedPatienceNanos;
 
     public StreamLag(long nowNanos) {
         this.leaseEndsNanos = nowNanos + FIRST_LEASE_NANOS;
@@ -67,6 +72,7 @@ public class StreamLag {
             moves = 0;
         }
         leaseEndsNanos = endsNanos;
+        fencedPatienceNanos = 0;
     }
 
     /** The stream has brought a view of the whole group. */
@@ -79,6 +85,11 @@ public class StreamLag {
         knownView = view;
         knownPosition = position;
         moves = 0;
+        fencedPatienceNanos = position != 0 && leaseEndsNanos - progressNanos <= 0 ? nanosForRepetition() : 0;
+    }
+
+    protected long nanosForRepetition() {
+        return OwnState.REPEAT_NANOS + SECOND_NANOS;
     }
 
     /** A stream was requested, or has brought some bytes. */
@@ -88,6 +99,7 @@ public class StreamLag {
 
     public void moved(long nowNanos) {
         moves = Math.min(moves + 1, MAX_DOUBLINGS);
+        fencedPatienceNanos = 0;
         progressNanos = nowNanos;
     }
 
@@ -102,6 +114,6 @@ public class StreamLag {
         if (isBehind()) {
             untilSign = Math.min(untilSign, behindSinceNanos - nowNanos);
         }
-        return Math.max(untilSign, progressNanos - nowNanos) + (patienceNanos << moves);
+        return Math.max(untilSign, progressNanos - nowNanos) + Math.max(patienceNanos << moves, fencedPatienceNanos);
     }
 }

@@ -48,6 +48,16 @@ class StreamLagTest {
     }
 
     @Test
+    void aFencedMemberKeepsAStreamThatRepeatsItsState() {
+        lag.progressed(101 * SECOND);
+        lag.reached(4, 70);
+        assertThat(lag.leftNanos(101 * SECOND)).isGreaterThan(OwnState.REPEAT_NANOS);
+
+        lag.leaseEndsAt(110 * SECOND, 102 * SECOND);
+        assertThat(lag.leftNanos(110 * SECOND)).isEqualTo(SECOND);
+    }
+
+    @Test
     void withAnOlderMonitorAnyLaterViewMayHaveChangedTheMember() {
         lag.reached(4, 70);
         lag.heardOf(5, SECOND, 0);

@@ -48,6 +48,9 @@ public final class EntryCodec {
     private static final int FIGURE_BYTES = 4 * Evidence.MAX_TEXT;
     private static final int HASH_KEY_DIGITS = 32;
 
+    /** A policy has the number of one of these, plus their count if it preempts. */
+    private static final GroupPolicy.Seats[] SEATS = GroupPolicy.Seats.values();
+
     private EntryCodec() {}
 
     /** The stamp that the leader adds in front of a batch. */
@@ -143,7 +146,7 @@ public final class EntryCodec {
                 targets.forEach(target -> write(out, target));
             }
             case Command.PutPolicy(GroupKey group, GroupPolicy policy) -> {
-                boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE;
+                boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE || policy.preempts();
                 write(out.putByte(withSeats ? 20 : 4), group);
                 write(out, policy, withSeats);
             }
@@ -227,6 +230,13 @@ public final class EntryCodec {
                             .putSize(move.epoch())
                             .putString(move.to(), TEXT_BYTES);
                 });
+            }
+            case Command.MoveLead(GroupKey group, long token, String memberId, long incarnation, boolean now) -> {
+                write(out.putByte(31), group);
+                out.putLong(token)
+                        .putString(memberId, TEXT_BYTES)
+                        .putLong(incarnation)
+                        .putBoolean(now);
             }
             case Command.PutLimits(boolean whole, List<LimitSetting> settings) ->
                 LimitCodec.write(out.putByte(27).putBoolean(whole), settings);
@@ -375,6 +385,9 @@ public final class EntryCodec {
             case 26 -> readSeatMoves(in);
             case 27 -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
             case 28 -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
+            case 31 ->
+                new Command.MoveLead(
+                        readGroup(in), in.getLong(), in.getString(TEXT_BYTES), in.getLong(), in.getBoolean());
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
         };
     }
@@ -457,7 +470,7 @@ public final class EntryCodec {
                 .putSize(policy.misses(), GroupPolicy.MAX_MISSES)
                 .putSize(policy.maxMembers(), Limits.MAX_MEMBERS);
         if (withSeats) {
-            out.putByte(policy.seats().ordinal());
+            out.putByte(policy.seats().ordinal() + (policy.preempts() ? SEATS.length : 0));
         }
     }
 
@@ -466,12 +479,10 @@ public final class EntryCodec {
         if (!isInterval(intervalMillis)) {
             throw new CorruptDataException("invalid interval: " + intervalMillis + " ms");
         }
-        GroupPolicy.Seats[] seats = GroupPolicy.Seats.values();
-        return new GroupPolicy(
-                intervalMillis,
-                in.getSize(GroupPolicy.MAX_MISSES),
-                in.getSize(Limits.MAX_MEMBERS),
-                withSeats ? seats[in.getSize(seats.length - 1)] : GroupPolicy.Seats.ONE);
+        GroupPolicy policy =
+                new GroupPolicy(intervalMillis, in.getSize(GroupPolicy.MAX_MISSES), in.getSize(Limits.MAX_MEMBERS));
+        int kind = withSeats ? in.getSize(2 * SEATS.length - 1) : 0;
+        return policy.with(SEATS[kind % SEATS.length]).preempting(kind >= SEATS.length);
     }
 
     private static boolean isInterval(long millis) {

@@ -16,6 +16,11 @@ public final class ResultCodec {
 
     private static final int JOINS = 1;
 
+    private static final int DRAINED = 1;
+
+    /** Set only from format level 8 on. */
+    private static final int YIELDS = 2;
+
     private ResultCodec() {}
 
     public static byte[] encode(List<Result> results) {
@@ -125,10 +130,13 @@ public final class ResultCodec {
     }
 
     public static void writeLeading(WireWriter out, LeadEligibility leading) {
-        out.putBoolean(leading.drained()).putBoolean(leading.unready()).putLong(leading.order());
+        out.putSize((leading.drained() ? DRAINED : 0) | (leading.yields() ? YIELDS : 0))
+                .putBoolean(leading.unready())
+                .putLong(leading.order());
     }
 
     public static LeadEligibility readLeading(WireReader in) {
-        return new LeadEligibility(in.getBoolean(), in.getBoolean(), in.getLong());
+        int flags = in.getSize(DRAINED | YIELDS);
+        return new LeadEligibility((flags & DRAINED) != 0, in.getBoolean(), in.getLong(), (flags & YIELDS) != 0);
     }
 }

@@ -36,6 +36,7 @@ final class DryRun extends MemberRules {
         return switch (command) {
             case Command.Join join -> resultOf(join);
             case Command.Amend amend -> resultOf(amend);
+            case Command.MoveLead move -> new LeadRules(tables).resultIfUnchanged(move);
             case Command.DeleteGroup delete -> refusalOf(delete);
             case Command.PutPolicy put -> new PolicyRule(tables).refusalOf(put);
             case Command.IfLeader write -> new KeyRules(tables).refusalOf(write);

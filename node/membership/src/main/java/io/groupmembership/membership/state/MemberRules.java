@@ -349,9 +349,9 @@ class MemberRules {
         LeadEligibility leading = member.eligibility();
         return switch (amendment) {
             case Command.Amendment.Drained(boolean drained) ->
-                holdBack(member, new LeadEligibility(drained, leading.unready(), leading.order()), next);
+                holdBack(member, leading.with(drained, leading.unready()), next);
             case Command.Amendment.Ready(boolean ready) ->
-                holdBack(member, new LeadEligibility(leading.drained(), !ready, leading.order()), next);
+                holdBack(member, leading.with(leading.drained(), !ready), next);
             case Command.Amendment.Leads(boolean willing) ->
                 willing
                         ? member.leading(inOrder(member, leading))

@@ -57,6 +57,7 @@ public final class MembershipState {
     private final NodeRules nodes;
     private final KeyRules keys;
     private final ShardRules shards;
+    private final LeadRules leads;
     private final RecoveryRule recovery;
     private final BatchResults batchResults = new BatchResults();
     private final RequestResults requestResults = new RequestResults();
@@ -77,11 +78,12 @@ public final class MembershipState {
             Function<Tables, MemberRules> members,
             Function<Tables, NodeRules> nodes,
             Function<Tables, KeyRules> keys,
-            Function<Tables, ShardRules> shards) {
+            Function<Tables, ShardRules> shards,
+            Function<Tables, LeadRules> lead) {
         static final Rules USUAL = new Rules(MemberRules::new, NodeRules::new);
 
         Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {
-            this(members, nodes, KeyRules::new, ShardRules::new);
+            this(members, nodes, KeyRules::new, ShardRules::new, LeadRules::new);
         }
     }
 
@@ -112,6 +114,7 @@ public final class MembershipState {
         this.nodes = rules.nodes().apply(tables);
         this.keys = rules.keys().apply(tables);
         this.shards = rules.shards().apply(tables);
+        this.leads = rules.lead().apply(tables);
         this.recovery = new RecoveryRule(tables, batchResults, requestResults);
     }
 
@@ -203,6 +206,7 @@ public final class MembershipState {
             case Command.Revoke revoke -> members.revoke(revoke, applying);
             case Command.Recover recover -> recovery.recover(recover, applying);
             case Command.Amend amend -> members.amend(amend, applying);
+            case Command.MoveLead move -> leads.move(move, applying);
             case Command.Rejoin rejoin -> members.rejoin(rejoin, applying);
             case Command.DeleteGroup delete -> members.deleteGroup(delete, applying);
             case Command.PutLimits put -> tables.namespaces().limits().put(put);
@@ -339,6 +343,7 @@ public final class MembershipState {
                     lead.drained(),
                     !lead.unready(),
                     lead.order(),
+                    lead.yields(),
                     own.get().spec().metadata().containsKey(PodRun.METADATA),
                     shardsOf(key, memberId, incarnation).orElseThrow());
         }

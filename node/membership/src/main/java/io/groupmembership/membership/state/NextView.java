@@ -138,7 +138,11 @@ final class NextView {
     /** Replaces a member with its changed version. */
     void amend(Member member) {
         Member before = group.members().byIncarnation(member.incarnation()).orElseThrow();
-        amendments.put(member.incarnation(), Happening.between(before, member));
+        amend(member, Happening.between(before, member));
+    }
+
+    void amend(Member member, Happening what) {
+        amendments.put(member.incarnation(), what);
         group.members().replace(member);
         amended.add(member.inHistory());
     }
@@ -173,7 +177,7 @@ final class NextView {
     private ViewChange.News news() {
         TermTable terms = tables.groups().terms();
         return terms.isKept()
-                ? new ViewChange.News(terms.follow(group, left), Map.copyOf(amendments))
+                ? new ViewChange.News(terms.follow(group, left, amendments), Map.copyOf(amendments))
                 : ViewChange.News.UNKNOWN;
     }
 }

@@ -58,9 +58,10 @@ final class TermTable {
      * Follows the group's new view.
      *
      * @param left the members that this view has removed
+     * @param amendments what it has done to others, by incarnation
      * @return whether the leader or its token is another one
      */
-    boolean follow(GroupState group, List<ViewChange.Left> left) {
+    boolean follow(GroupState group, List<ViewChange.Left> left, Map<Long, Happening> amendments) {
         Member leader = group.leads().orElse(null);
         Term last = last(group.key());
         Term present = last == null || last.end() != null ? null : last;
@@ -68,7 +69,8 @@ final class TermTable {
             return false;
         }
         if (present != null) {
-            end(group, reason(group, present, left));
+            boolean wasAsked = amendments.get(present.incarnation()) == Happening.HANDED_OVER;
+            end(group, wasAsked ? Happening.HANDED_OVER : reason(group, present, left));
         }
         if (leader != null) {
             long earliest = Optional.ofNullable(last(group.key()))

@@ -13,6 +13,7 @@ import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.GroupEvent;
 import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Repeated;
 import io.groupmembership.sidecar.rules.Self;
 import java.time.Duration;
@@ -32,6 +33,8 @@ final class AgentCalls {
     private static final long JOIN_NANOS = 10 * World.SECOND;
     private static final long REQUEST_NANOS = 2 * World.SECOND;
 
+    private static final int MAX_HASTY_MOVES = 5;
+
     /** The HTTP status of a request that the node does not put into the log. */
     private static final int NOT_YET = 425;
 
@@ -50,6 +53,9 @@ final class AgentCalls {
     private long listing;
 
     private Node listed;
+
+    /** How many streams in a row have brought the state of the fenced member, and were given up at once. */
+    private int hastyMoves;
 
     /** For a mutation. */
     private long skippedView;
@@ -313,6 +319,11 @@ final class AgentCalls {
     }
 
     private void end(ViewStream ended) {
+        boolean isHasty = ended.wasJustHeard() && agent.state.now().state() == MemberState.FENCED;
+        hastyMoves = isHasty ? hastyMoves + 1 : 0;
+        if (hastyMoves > MAX_HASTY_MOVES) {
+            throw new Violation("storm: " + agent.name() + " keeps leaving streams that work");
+        }
         ended.close();
         stream = null;
         tryAnotherIf(ended.following.ended(0, Optional.empty()), ended.node);

@@ -82,6 +82,10 @@ record Fault(Kind kind, long atMillis, long seed) {
             case MIXED -> simulation.raft.batches = true;
             case LATEST_LEVEL -> ofMembers.admin(new Command.MoveSeats(List.of()));
             case SHRINK_BESIDE_TAKEOVER -> ofMembers.shrinkBesideTakeover();
+            case CHOICES -> simulation.hasChoices = true;
+            case MOVE_LEAD -> new ChoiceFaults(simulation, random).moveLead();
+            case PRIORITY -> new ChoiceFaults(simulation, random).setPriority();
+            case PREEMPT -> new ChoiceFaults(simulation, random).preempt();
             case SLOW_LINK -> ofMembers.slowLink();
         }
     }
@@ -155,7 +159,11 @@ record Fault(Kind kind, long atMillis, long seed) {
         DISTURB_POD,
         CRASH_COMMAND,
         BREAK_MACHINE,
-        CHANGE_UNHEARD
+        CHANGE_UNHEARD,
+        CHOICES,
+        MOVE_LEAD,
+        PRIORITY,
+        PREEMPT
     }
 
     /** What a plan with all kinds of agents draws in addition. */

@@ -1,10 +1,16 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Drift;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,6 +21,7 @@ final class LeadChecks {
     private final Simulation simulation;
     private final Map<GroupKey, Term> latest = new HashMap<>();
     private final Map<GroupKey, Long> latestOrders = new HashMap<>();
+    private final Map<Long, Long> termsBegun = new HashMap<>();
     private int handovers;
 
     LeadChecks(Simulation simulation) {
@@ -62,11 +69,42 @@ final class LeadChecks {
     void installed(Node node, GroupKey group) {
         node.state.leader(group).ifPresent(leader -> {
             Long before = latestOrders.put(group, leader.leadOrder());
+            termsBegun.putIfAbsent(leader.leadOrder(), simulation.world.now());
             if (before != null && leader.leadOrder() < before) {
                 throw new Violation("tokens: " + leader.memberId() + " leads a view with " + leader.leadOrder()
                         + ", after " + before);
             }
         });
+    }
+
+    /** A leader is not interrupted for a priority soon after it has begun. */
+    void planned(Command.MoveLead move) {
+        long ledNanos = simulation.world.now() - termsBegun.getOrDefault(move.token(), Long.MIN_VALUE / 2);
+        if (move.now() && ledNanos < Drift.BOUND.held(LeadPlanner.FIRST_WAIT_NANOS)) {
+            throw new Violation("flapping: " + move + " after " + ledNanos / World.MILLI + " ms");
+        }
+    }
+
+    /** Older agents ignore a request to yield, and streams of whole views don't carry it. */
+    boolean allHearOfMoves() {
+        return simulation.releases == Simulation.Releases.CURRENT
+                && simulation.nodes().stream().noneMatch(Node::sendsWholeViews);
+    }
+
+    /** No standby has a higher priority than the one that is next. */
+    private static void checkLine(MembershipState state) {
+        List<Member> line = state.view(Faults.PAYMENTS).map(GroupView::members).orElse(List.of()).stream()
+                .filter(member -> member.leadOrder() != 0)
+                .sorted(Comparator.comparingLong(Member::leadOrder))
+                .toList();
+        List<Member> standbys =
+                line.stream().skip(1).filter(Member::isCandidate).toList();
+        if (standbys.stream()
+                        .anyMatch(member ->
+                                member.priority() > standbys.getFirst().priority())
+                && !line.getFirst().eligibility().yields()) {
+            throw new Violation("choice: " + standbys.getFirst().memberId() + " is next, but is not the best");
+        }
     }
 
     /** The recovery of an old node keeps the tokens in its views. */
@@ -76,6 +114,9 @@ final class LeadChecks {
 
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
     void complete(MembershipState state) {
+        if (simulation.hasChoices) {
+            checkLine(state);
+        }
         for (Agent agent : simulation.agents()) {
             Optional<Member> member = agent.memberIn(state).filter(Member::hasLease);
             if (!agent.alive || !agent.wants || member.isEmpty()) {

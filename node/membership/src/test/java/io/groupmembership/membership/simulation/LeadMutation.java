@@ -109,6 +109,17 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                         return false;
                     }
                 }),
+                new LeadMutation("a fenced agent does not wait for a repetition", "storm", new Parts() {
+                    @Override
+                    StreamLag streamLag(long nowNanos) {
+                        return new StreamLag(nowNanos) {
+                            @Override
+                            protected long nanosForRepetition() {
+                                return 0;
+                            }
+                        };
+                    }
+                }),
                 new LeadMutation("a stream that lags is kept", NO_LEADER, new Parts() {
                     @Override
                     StreamLag streamLag(long nowNanos) {

@@ -7,6 +7,7 @@ import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.detection.LeaderRounds;
 import io.groupmembership.membership.detection.RemovalBatcher;
 import io.groupmembership.membership.format.RemoveCommands;
+import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.MembershipState;
@@ -29,6 +30,7 @@ final class Leading implements LeaderRounds.Log {
     private final Map<GroupKey, ShardPlanner> planners = new TreeMap<>();
     private final Set<GroupKey> changed = new HashSet<>();
 
+    private final LeadPlanner leadPlanner;
     private final RepeatedPlans repeated = new RepeatedPlans();
 
     Leading(Simulation simulation, Node node) {
@@ -39,6 +41,7 @@ final class Leading implements LeaderRounds.Log {
                 simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow()),
                 new RemovalBatcher(simulation.timing),
                 simulation.parts.seatVotes(node.clockNow()));
+        leadPlanner = simulation.parts.leadPlanner();
         node.state.shardedGroups().forEach(this::shardsChanged);
     }
 
@@ -63,6 +66,17 @@ final class Leading implements LeaderRounds.Log {
                 }
             }
         });
+    }
+
+    private void planLead() {
+        node.state
+                .view(Faults.PAYMENTS)
+                .flatMap(view -> leadPlanner.plan(view, node.clockNow()))
+                .ifPresent(move -> {
+                    simulation.world.tell(() -> node.name() + " plans " + move);
+                    simulation.leadChecks.planned(move);
+                    simulation.raft.propose(node, move);
+                });
     }
 
     void heard(Command.Beat beat, Map<GroupKey, Integer> missing) {
@@ -90,6 +104,9 @@ final class Leading implements LeaderRounds.Log {
 
     void turn() {
         planShards();
+        if (simulation.hasChoices) {
+            planLead();
+        }
         countVotes();
         rounds.turn(simulation.log.size() - 1L, node.clockNow());
     }

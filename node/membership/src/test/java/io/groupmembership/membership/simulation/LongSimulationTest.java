@@ -23,6 +23,7 @@ class LongSimulationTest {
         assertNothingBreaks(Plan::ofSeats, SeatSimulationTest.QUICK_SEEDS, 200);
         assertNothingBreaks(Plan::ofShards, ShardSimulationTest.QUICK_SEEDS, 200);
         assertNothingBreaks(Plan::ofAgents, AgentSimulationTest.QUICK_SEEDS, 150);
+        assertNothingBreaks(Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
     }
 
     private static void assertNothingBreaks(LongFunction<Plan> kind, long from, long count)

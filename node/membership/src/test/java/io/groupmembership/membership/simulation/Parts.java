@@ -8,6 +8,7 @@ import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.SeatVotes;
+import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.RestoreWait;
@@ -108,6 +109,10 @@ class Parts implements SimulatedState.Mutation {
 
     ShardPlanner shardPlanner() {
         return new ShardPlanner();
+    }
+
+    LeadPlanner leadPlanner() {
+        return new LeadPlanner();
     }
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {

@@ -197,6 +197,29 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return new Plan(seed, usual.nodes, usual.clocksDrift, policy, usual.ending, List.copyOf(faults));
     }
 
+    /** Like {@link #ofLead}, {@link #ofCommands}, {@link #ofAgents} or {@link #ofOldAgents}, with chosen leaders. */
+    static Plan ofChoices(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 4 * ANOTHER_STREAM);
+        Plan usual = switch (random.nextInt(8)) {
+            // holding back their leaders has a known risk
+            case 0 -> ofOldAgents(seed, List.of(Fault.Kind.PAUSE_APPLICATION, Fault.Kind.RESTART_APPLICATION));
+            case 1 -> ofAgents(seed);
+            case 2, 3, 4 -> ofCommands(seed);
+            default -> ofLead(seed);
+        };
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);
+        faults.add(new Fault(Fault.Kind.CHOICES, 0, 0));
+        for (int i = random.nextInt(0, 10); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.MOVE_LEAD, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        for (int i = random.nextBoolean() ? 0 : random.nextInt(1, 6); i > 0; i--) {
+            Fault.Kind kind = random.nextInt(3) == 0 ? Fault.Kind.PREEMPT : Fault.Kind.PRIORITY;
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS - 2_000), random.nextLong()));
+        }
+        return usual.with(faults);
+    }
+
     boolean isMixed() {
         return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.MIXED);
     }
@@ -221,13 +244,17 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
 
     /** Agents of the previous release, with the faults that nodes can make up for. */
     static Plan ofOldAgents(long seed) {
-        List<Fault> faults = leadFaults(
-                new SplittableRandom(seed),
+        return ofOldAgents(
+                seed,
                 List.of(
                         Fault.Kind.DRAIN,
                         Fault.Kind.SELF_DRAIN,
                         Fault.Kind.FLAP_READINESS,
                         Fault.Kind.PAUSE_APPLICATION));
+    }
+
+    private static Plan ofOldAgents(long seed, List<Fault.Kind> kinds) {
+        List<Fault> faults = leadFaults(new SplittableRandom(seed), kinds);
         faults.add(new Fault(Fault.Kind.OLD_AGENTS, 0, 0));
         return new Plan(seed, 3, false, POLICIES.getFirst(), Ending.ALL_IS_WELL, List.copyOf(faults));
     }

@@ -20,7 +20,14 @@ public final class Simulate {
     private long minutes;
     private long story = -1;
     private List<LongFunction<Plan>> kinds = List.of(
-            Plan::of, Plan::ofLead, Plan::ofCommands, Plan::ofSeats, Plan::ofShards, Plan::ofMixed, Plan::ofAgents);
+            Plan::of,
+            Plan::ofLead,
+            Plan::ofCommands,
+            Plan::ofSeats,
+            Plan::ofShards,
+            Plan::ofMixed,
+            Plan::ofAgents,
+            Plan::ofChoices);
 
     private Simulate() {}
 
@@ -55,9 +62,10 @@ public final class Simulate {
                         case "shards" -> List.of(Plan::ofShards);
                         case "mixed" -> List.of(Plan::ofMixed);
                         case "agents" -> List.of(Plan::ofAgents);
+                        case "choices" -> List.of(Plan::ofChoices);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats, shards, mixed or agents");
+                                    "--only must be membership, lead, commands, seats, shards, mixed, agents or choices");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -66,6 +66,9 @@ final class Simulation {
     /** Whether those applications ask for shards. */
     boolean hasShards;
 
+    /** Whether people move the lead, and members have priorities. */
+    boolean hasChoices;
+
     UUID cluster = new UUID(1, 2);
     long recoveryEpoch;
     /** When a member last got another monitor. */
@@ -213,7 +216,9 @@ final class Simulation {
                     // a trial would leave too little time for the balance
                     return;
                 }
-                if (plan.isMixed()) {
+                if (hasChoices) {
+                    world.after(CALM_NANOS, () -> new ChoiceFaults(this, world.random.split()).timeMove());
+                } else if (plan.isMixed()) {
                     world.after(CALM_NANOS, () -> new LinkTrials(this, world.random.split()).runOne());
                 } else if (plan.hasCurrentAgents()) {
                     world.after(CALM_NANOS, () -> new SeatTrials(this, world.random.split()).runOne());

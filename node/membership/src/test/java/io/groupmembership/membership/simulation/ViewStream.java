@@ -119,7 +119,13 @@ final class ViewStream {
         return shards == null
                 ? List.of()
                 : List.of(
-                        List.of(own.leads(), own.drained(), own.ready(), own.leadOrder(), own.boundToRun()),
+                        List.of(
+                                own.leads(),
+                                own.drained(),
+                                own.ready(),
+                                own.leadOrder(),
+                                own.yields(),
+                                own.boundToRun()),
                         List.of(shards.capacity(), shards.kept(), shards.recalled()),
                         shards.capacity() == 0 ? 0 : shards.count());
     }
@@ -204,6 +210,11 @@ final class ViewStream {
             long limitNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
             world.timer(agent, world.now() + limitNanos, () -> agent.calls.broke(this));
         }
+    }
+
+    /** Whether it has brought the member's own state so recently that no repetition is due. */
+    boolean wasJustHeard() {
+        return !told.isEmpty() && !silent && world.now() - lastArrivalNanos < OwnState.REPEAT_NANOS / 2;
     }
 
     boolean isSilent() {

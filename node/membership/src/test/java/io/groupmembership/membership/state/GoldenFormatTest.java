@@ -9,6 +9,7 @@ import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.Member;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -187,6 +189,23 @@ class GoldenFormatTest {
         assertThat(hex(TestCluster.snapshot(Formats.stateWithShards()))).isEqualTo(snapshot);
         assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot)))))
                 .isEqualTo(snapshot);
+    }
+
+    @Test
+    void aMoveOfTheLeadAndAPolicyThatPreemptsHaveTheirBytes() {
+        GroupKey group = new GroupKey("n", "g");
+        Map<Command, String> encodings = Map.of(
+                new Command.MoveLead(group, 4, "a", 5, true),
+                "1f" + "016e" + "0167" + "0000000000000004" + "0161" + "0000000000000005" + "01",
+                new Command.PutPolicy(group, new GroupPolicy(256, 3, 9).preempting(true)),
+                "14" + "016e" + "0167" + "0000000000000100" + "03" + "09" + "03");
+
+        encodings.forEach((command, end) -> {
+            Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), command))));
+            assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry))).endsWith(end);
+            assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
+            assertThat(FormatLevel.of(command).number()).isEqualTo(8);
+        });
     }
 
     @Test

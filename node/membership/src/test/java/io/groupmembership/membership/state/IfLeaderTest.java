@@ -200,7 +200,8 @@ class IfLeaderTest {
         for (int run = 0; run < 100; run++) {
             MembershipState state = new MembershipState(
                     TestCluster.ID,
-                    new MembershipState.Rules(MemberRules::new, NodeRules::new, rules, ShardRules::new));
+                    new MembershipState.Rules(
+                            MemberRules::new, NodeRules::new, rules, ShardRules::new, LeadRules::new));
             List<Entry> entries = Schedule.ofSingleCommands(
                             Stream.generate(random::nextLong).limit(120).toList())
                     .entries();

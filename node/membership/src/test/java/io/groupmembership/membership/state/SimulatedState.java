@@ -74,6 +74,10 @@ public final class SimulatedState {
             return ShardMistake.NONE;
         }
 
+        default LeadMistake leadMistake() {
+            return LeadMistake.NONE;
+        }
+
         /** Changes the member whose seats have just moved. */
         default Member afterMove(Member before, Member after) {
             return after;
@@ -120,7 +124,8 @@ public final class SimulatedState {
                     }
                 },
                 KeyRules::new,
-                tables -> mutation.shardMistake().rules(tables));
+                tables -> mutation.shardMistake().rules(tables),
+                tables -> mutation.leadMistake().rules(tables));
     }
 
     private static final class MutantMembers extends MemberRules {

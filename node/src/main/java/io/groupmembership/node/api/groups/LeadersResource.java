@@ -10,10 +10,14 @@ import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.protocol.api.LeadRequest;
+import io.groupmembership.protocol.api.LeadResponse;
 import io.groupmembership.protocol.api.Leaders;
 import io.groupmembership.protocol.api.RemovalReason;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
@@ -32,10 +36,11 @@ import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Who has led a group. */
+/** Who has led a group, and who is to lead it. */
 @Path("/v1/namespaces/{namespace}/groups/{group}/leaders")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
@@ -45,8 +50,10 @@ public class LeadersResource {
 
     private final Reads reads;
     private final EncodedBodies bodies;
+    private final LeadMoves moves;
 
-    LeadersResource(Reads reads, EncodedBodies bodies) {
+    LeadersResource(Reads reads, EncodedBodies bodies, LeadMoves moves) {
+        this.moves = moves;
         this.reads = reads;
         this.bodies = bodies;
     }
@@ -81,6 +88,28 @@ public class LeadersResource {
                             TERM_BYTES,
                             json -> StrictJson.mapper().writeValue(json, leaders));
                 }));
+    }
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Operation(
+            operationId = "moveLead",
+            summary = "Move the lead to a member",
+            description = "The member becomes next in line, and the leader is asked to hand over. It keeps the lead"
+                    + " until its application has stopped leading. Nobody loses traffic or shards. Naming the leader"
+                    + " withdraws a request that its agent has not seen. Needs format level 8.")
+    @RequestBody(required = true, content = @Content(schema = @Schema(implementation = LeadRequest.class)))
+    @APIResponse(
+            responseCode = "200",
+            description = "The member leads, or is next",
+            content = @Content(schema = @Schema(implementation = LeadResponse.class)))
+    @APIResponse(responseCode = "404", ref = "NotFound")
+    @APIResponse(responseCode = "409", ref = "Conflict")
+    public CompletionStage<LeadResponse> moveLead(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
+        return moves.move(http, ResourceNames.group(namespace, groupName));
     }
 
     private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Long> at) {

@@ -52,6 +52,9 @@ class Policies {
                     digest.add(policy.intervalMillis()).add(policy.misses()).add(policy.maxMembers());
                     // the digest of any other policy stays the same as on older nodes
                     Optional.ofNullable(asked.seats()).ifPresent(seats -> digest.add(seats.toString()));
+                    if (policy.preempts()) {
+                        digest.add("preempt");
+                    }
                 });
         if (policy.seats() != GroupPolicy.Seats.THREE_IF_ROOM) {
             return put(key, group, policy, null);
@@ -134,6 +137,7 @@ class Policies {
                 policy.misses(),
                 policy.maxMembers(),
                 policy.seats() == GroupPolicy.Seats.ONE ? null : Member.THREE_SEATS.size(),
-                warning);
+                warning,
+                policy.preempts() ? true : null);
     }
 }

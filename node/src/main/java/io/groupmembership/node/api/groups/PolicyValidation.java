@@ -25,7 +25,7 @@ public final class PolicyValidation {
                     "intervalMillis",
                     "and misses do not fit this cluster: " + why + (onlyOne ? ", or three seats" : ": 3 always fit"));
         });
-        return policy.with(seats);
+        return policy.with(seats).preempting(Boolean.TRUE.equals(request.preempt()));
     }
 
     private static GroupPolicy policy(Policy request) {

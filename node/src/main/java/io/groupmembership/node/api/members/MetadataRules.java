@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.Limits;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ final class MetadataRules {
             long valueBytes = utf8Bytes(value);
             if (valueBytes < 0) {
                 throw Problems.invalidField(field + "." + shortened(key), "must be valid Unicode text");
+            }
+            if (key.equals(LeadPriority.KEY)) {
+                LeadPriority.problem(value).ifPresent(problem -> {
+                    throw Problems.invalidField(field + "." + key, problem);
+                });
             }
             bytes += key.length() + valueBytes;
         }

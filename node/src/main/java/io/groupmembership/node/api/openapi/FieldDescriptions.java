@@ -12,6 +12,7 @@ final class FieldDescriptions {
             "BatchJoinRequest", List.of("members"),
             "EvidenceRequest", List.of("by", "members"),
             "Ended", List.of("memberId", "incarnation", "failed", "detail"),
+            "LeadRequest", List.of("memberId"),
             "Problem", List.of("type", "title", "status", "detail"));
 
     private static final Map<String, Map<String, String>> DESCRIPTIONS = Map.ofEntries(
@@ -90,6 +91,16 @@ final class FieldDescriptions {
                             "the member with the smallest value leads, and uses it as its fencing token; 0: it can't"
                                     + " lead")),
             Map.entry(
+                    "LeadRequest",
+                    Map.of(
+                            "memberId", "the member that is to lead",
+                            "token", "if present, the request is refused unless this token leads")),
+            Map.entry(
+                    "LeadResponse",
+                    Map.of(
+                            "view", "a view that includes the change",
+                            "token", "the fencing token that the member leads with")),
+            Map.entry(
                     "View",
                     Map.of(
                             "view", "grows by one with each change",
@@ -113,7 +124,7 @@ final class FieldDescriptions {
                     Map.of(
                             "view", "the first view after the term",
                             "reason",
-                                    "left, crashed, evicted, replaced, drained, not-ready, gave-up, recovered or restored",
+                                    "left, crashed, evicted, replaced, drained, not-ready, gave-up, handed-over, recovered or restored",
                             "why", "the reason in words that follow the member's name")),
             Map.entry(
                     "Policy",
@@ -126,6 +137,8 @@ final class FieldDescriptions {
                             "how large the group may grow, 1 to 1,000,000; 100,000 by default",
                             "seats",
                             "how many nodes monitor each member. In a request, 1 forbids three; in an answer, 3 or absent",
+                            "preempt",
+                            "whether a member with a higher priority takes the lead back; in an answer, true or absent",
                             "warning",
                             "in an answer: why members have one seat, although the policy needs three")),
             Map.entry(

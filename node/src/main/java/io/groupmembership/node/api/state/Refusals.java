@@ -85,6 +85,13 @@ public final class Refusals {
                         "namespace-not-empty",
                         "the namespace has " + members(number)
                                 + ", so nothing was deleted: stop or evict all members (--evict)");
+            case CANNOT_LEAD ->
+                Problems.conflict(
+                        "cannot-lead",
+                        "the member can't lead now: it is drained, not ready, on its way out or without a token");
+            case TOO_MANY_AHEAD ->
+                Problems.conflict(
+                        "cannot-lead", "more than " + number + " members are ahead of this one in line for the lead");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");

@@ -32,6 +32,7 @@ final class CommandSize {
                         + 6 * report.failures().map(List::size).orElse(0);
             case Command.Leave leave ->
                 64 + leave.memberId().length() + 24 * leave.evidence().items();
+            case Command.MoveLead move -> 160 + move.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
             case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _, Command.DeleteNamespace _ -> 128;
             case Command.PutLimits put -> 64 + 80 * put.settings().size();

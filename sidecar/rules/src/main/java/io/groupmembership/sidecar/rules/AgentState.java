@@ -245,6 +245,9 @@ public class AgentState {
         view = Math.max(view, number);
         if (own != null) {
             candidacy.listed(own.drained(), own.ready(), own.order());
+            if (own.yields()) {
+                candidacy.resign(own.order(), agenda.now());
+            }
         }
         candidacy.saw(number, leads);
         application.saw(leads);

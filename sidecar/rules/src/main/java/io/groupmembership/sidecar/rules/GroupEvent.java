@@ -45,11 +45,18 @@ public record GroupEvent(
                 own.leads() ? memberId : null,
                 own.incarnation(),
                 own.reason(),
-                new Lead(own.drained(), own.ready(), own.leadOrder()),
+                new Lead(own.drained(), own.ready(), own.leadOrder(), own.yields()),
                 own.boundToRun(),
                 own.shards());
     }
 
-    /** @param order the member with the lowest order leads; 0 if it can't lead */
-    public record Lead(boolean drained, boolean ready, long order) {}
+    /**
+     * @param order the member with the lowest order leads; 0 if it can't lead
+     * @param yields whether it was asked to hand the lead over. Only its own state says so
+     */
+    public record Lead(boolean drained, boolean ready, long order, boolean yields) {
+        public Lead(boolean drained, boolean ready, long order) {
+            this(drained, ready, order, false);
+        }
+    }
 }

@@ -174,13 +174,17 @@ public final class OwnShards {
         if (agent.readers().withholds(startedNanos)) {
             return new Poll(reader, after, null, after == 0 ? Readers.ASK_AGAIN.toNanos() : 0);
         }
-        ownership.asks(reader, capacity, done, agent.agenda.now());
+        ownership.asks(reader, limited(capacity), done, agent.agenda.now());
         asked();
         isListening = true;
         Poll poll = new Poll(reader, after, ownership, Ownership.LONGEST_WAIT_NANOS);
         open.add(poll);
         agent.agenda.changed();
         return poll;
+    }
+
+    private int limited(int capacity) {
+        return Math.min(capacity, agent.settings.maxShards());
     }
 
     /** A request that waits for news. */
@@ -237,7 +241,7 @@ public final class OwnShards {
     Ownership.Answer supervise(int capacity, Set<Grant> running) {
         long nowNanos = agent.agenda.now();
         Optional<Ownership.Report> before = ownership.report(nowNanos);
-        Ownership.Answer answer = ownership.supervise(Commands.READER, capacity, running, nowNanos);
+        Ownership.Answer answer = ownership.supervise(Commands.READER, limited(capacity), running, nowNanos);
         asked();
         if (!ownership.report(nowNanos).equals(before)) {
             agent.agenda.changed();

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Candidacy;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public interface Settings {
 
     /** Whether other members should take the shards whose commands keep failing. */
     boolean movesFailing();
+
+    /** The member takes no more shards than this, whatever its application asks for. */
+    default int maxShards() {
+        return Limits.SHARDS;
+    }
 
     StopMethod stop();
 

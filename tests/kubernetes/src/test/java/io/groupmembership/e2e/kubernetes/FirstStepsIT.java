@@ -91,6 +91,30 @@ class FirstStepsIT {
     }
 
     @Test
+    @Order(3)
+    void kubectlMovesTheLead() {
+        String heir = namespace
+                .view("demo", "payments")
+                .get("members")
+                .get(3)
+                .get("memberId")
+                .asText();
+
+        namespace.kubectl("annotate", "--overwrite", "group", "payments", "groupmembership.io/move-lead=" + heir);
+        namespace.kubectl("wait", "group/payments", "--for=jsonpath={.status.leader}=" + heir, "--timeout=60s");
+        namespace.await(
+                "the annotation is gone",
+                () -> !namespace
+                        .kubectl("get", "group", "payments", "-o", "jsonpath={.metadata.annotations}")
+                        .contains("move-lead"));
+
+        namespace.kubectl("annotate", "group", "payments", "groupmembership.io/move-lead=nobody");
+        namespace.await(
+                "an event says why the lead stays",
+                () -> notes("payments").stream().anyMatch(note -> note.contains("does not move to nobody: the group")));
+    }
+
+    @Test
     @Order(4)
     void aPodWithoutTheLabelIsLeftAsItIs() {
         namespace.apply(Manifests.plainPod("plain"));

@@ -1,17 +1,16 @@
-package io.groupmembership.node.shards;
+package io.groupmembership.node.plans;
 
-import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.ShardMap;
-import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftRole;
 import io.groupmembership.node.raft.replica.StateListener;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -19,41 +18,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link ShardPlanner} of each group while this node leads. It has its own thread, because a large plan must not
- * delay the leases of the nodes. A group has one proposal under way at a time.
+ * Runs a planner for each group that needs one, while this node leads. It has its own thread, because a large plan must
+ * not delay the leases of the nodes. A group has one proposal under way at a time.
  */
-public final class ShardLoop implements StateListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardLoop.class);
+public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable permits ShardLoop, LeadLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(PlanLoop.class);
     private static final long PERIOD_MILLIS = 500;
     private static final long NO_TERM = -1;
 
-    private final RaftNode raft;
+    final RaftNode raft;
+
+    /** Only the thread changes it. */
+    final Map<GroupKey, P> planners = new ConcurrentHashMap<>();
+
     private final Set<GroupKey> changed = ConcurrentHashMap.newKeySet();
     private final Set<GroupKey> proposing = ConcurrentHashMap.newKeySet();
     private final Semaphore news = new Semaphore(0);
-    private final Thread thread =
-            Thread.ofPlatform().name("shard-planner").daemon().unstarted(this::run);
-    private final Map<GroupKey, ShardPlanner> planners = new HashMap<>();
+    private final Thread thread;
     private long term = NO_TERM;
 
-    public ShardLoop(RaftNode raft) {
+    PlanLoop(RaftNode raft, String name) {
         this.raft = raft;
+        thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
-    public void start() {
+    /** Those that may need a planner when a term begins. */
+    abstract List<GroupKey> groupsIn(MembershipState state);
+
+    abstract boolean isDue(P planner);
+
+    /** Adds or removes the group's planner. Returns its proposal, if it has made one. */
+    abstract Optional<CompletableFuture<Result>> plan(GroupKey group, long leadingTerm);
+
+    public final void start() {
+        raft.addListener(this);
         thread.start();
     }
 
-    @Override
-    public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+    final void changed(GroupKey group) {
         if (changed.add(group)) {
             news.release();
         }
     }
 
     @Override
-    public void groupForgotten(GroupKey group) {
-        shardsChanged(group, Set.of());
+    public final void groupForgotten(GroupKey group) {
+        changed(group);
     }
 
     private void run() {
@@ -66,7 +76,7 @@ public final class ShardLoop implements StateListener, AutoCloseable {
                     turn();
                 } catch (RuntimeException e) {
                     term = NO_TERM;
-                    LOG.warn("could not plan the moves of shards", e);
+                    LOG.warn("the {} failed", thread.getName(), e);
                 }
                 // so that a flood of joins can't make it take a whole core
                 TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begunNanos);
@@ -83,40 +93,34 @@ public final class ShardLoop implements StateListener, AutoCloseable {
             term = leadingTerm;
             planners.clear();
             changed.clear();
-            changed.addAll(term == NO_TERM ? List.of() : raft.read(MembershipState::shardedGroups));
+            changed.addAll(term == NO_TERM ? List.of() : raft.read(this::groupsIn));
         }
         if (term == NO_TERM) {
             return;
         }
         planners.forEach((group, planner) -> {
-            if (planner.isDue(System.nanoTime())) {
+            if (isDue(planner)) {
                 changed.add(group);
             }
         });
         for (GroupKey group : List.copyOf(changed)) {
             if (!proposing.contains(group)) {
                 changed.remove(group);
-                raft.read(state -> state.shards(group))
-                        .ifPresentOrElse(map -> plan(group, map), () -> planners.remove(group));
+                plan(group, term).ifPresent(proposal -> follow(group, proposal));
             }
         }
     }
 
-    private void plan(GroupKey group, ShardMap map) {
-        List<Command.Move> moves =
-                planners.computeIfAbsent(group, _ -> new ShardPlanner()).plan(map, System.nanoTime());
-        if (!moves.isEmpty()) {
-            proposing.add(group);
-            var _ = raft.submitInTerm(term, new Command.MoveShards(group, moves))
-                    .whenComplete((_, _) -> {
-                        proposing.remove(group);
-                        news.release();
-                    });
-        }
+    private void follow(GroupKey group, CompletableFuture<Result> proposal) {
+        proposing.add(group);
+        var _ = proposal.whenComplete((_, _) -> {
+            proposing.remove(group);
+            news.release();
+        });
     }
 
     @Override
-    public void close() {
+    public final void close() {
         thread.interrupt();
     }
 }

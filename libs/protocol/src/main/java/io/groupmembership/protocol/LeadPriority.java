@@ -1,0 +1,27 @@
+package io.groupmembership.protocol;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** A number in a member's metadata. Of the members that can lead, the one with the largest is next. */
+public final class LeadPriority {
+    /** The key in the metadata. */
+    public static final String KEY = "groupmembership.io/priority";
+
+    private static final int MOST = 1_000;
+
+    private LeadPriority() {}
+
+    /** A phrase that follows the field's name; empty if the text is valid. */
+    public static Optional<String> problem(String text) {
+        return text.matches("-?[0-9]{1,4}") && Math.abs(Integer.parseInt(text)) <= MOST
+                ? Optional.empty()
+                : Optional.of("must be a whole number from -" + MOST + " to " + MOST);
+    }
+
+    /** 0 if there is none. An older node may have accepted an invalid one, which counts as none. */
+    public static int of(Map<String, String> metadata) {
+        String text = metadata.get(KEY);
+        return text == null || problem(text).isPresent() ? 0 : Integer.parseInt(text);
+    }
+}

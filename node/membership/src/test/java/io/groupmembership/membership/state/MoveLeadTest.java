@@ -1,0 +1,191 @@
+package io.groupmembership.membership.state;
+
+import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
+import static io.groupmembership.membership.state.TestCluster.agent;
+import static io.groupmembership.membership.state.TestCluster.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.ChangeSummary;
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.membership.Term;
+import io.groupmembership.membership.lead.LeadPlanner;
+import io.groupmembership.protocol.LeadPriority;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** People and priorities choose the leader. */
+class MoveLeadTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final TestCluster cluster = TestCluster.withNodes(3);
+    private final LeadPlanner planner = new LeadPlanner();
+    private long nowNanos = -7_000 * SECOND;
+
+    private Member leader() {
+        return cluster.state().leader(PAYMENTS).orElseThrow();
+    }
+
+    private Command.MoveLead to(String memberId, boolean now) {
+        long incarnation = cluster.member(PAYMENTS, memberId).incarnation();
+        return new Command.MoveLead(PAYMENTS, leader().leadOrder(), memberId, incarnation, now);
+    }
+
+    private void amend(String memberId, Amendment amendment) {
+        cluster.apply(new Command.Amend(PAYMENTS, memberId, OptionalLong.empty(), List.of(amendment)));
+    }
+
+    private void assertRefused(Command command, Refusal reason) {
+        assertThat(cluster.state().resultIfUnchanged(new Request(Optional.empty(), command)))
+                .contains(cluster.apply(command))
+                .get()
+                .isInstanceOfSatisfying(
+                        Result.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void theLeaderYieldsUntilItsAgentGivesUpAndTheStandbysAheadGoToTheBack() {
+        long a = cluster.in(PAYMENTS, agent("a", 1));
+        cluster.in(PAYMENTS, agent("b", 1));
+        cluster.in(PAYMENTS, plain("c", "10.0.0.3:80"));
+        long d = cluster.in(PAYMENTS, agent("d", 1));
+        long e = cluster.in(PAYMENTS, agent("e", 1));
+        Command.MoveLead move = to("d", true);
+
+        cluster.apply(move);
+        amend("a", new Amendment.Ready(true));
+        cluster.restart();
+
+        assertThat(ChangeSummary.of(cluster.changes.getLast()))
+                .isEqualTo("a was asked to hand over the lead; b and c were passed over for the lead");
+        assertThat(leader().eligibility().yields()).isTrue();
+        assertThat(leader().mayGetShards()).isTrue();
+        assertThat(cluster.member(PAYMENTS, "b").leadOrder()).isZero();
+        assertThat(cluster.member(PAYMENTS, "c").leadOrder()).isGreaterThan(e);
+        assertThat(cluster.member(PAYMENTS, "e").leadOrder()).isEqualTo(e);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.SEAT_MOVES);
+
+        amend("a", new Amendment.GivesUp(a));
+        assertThat(leader().leadOrder()).isEqualTo(d);
+        assertThat(cluster.member(PAYMENTS, "a").eligibility().yields()).isFalse();
+        assertThat(cluster.state().terms(PAYMENTS).getFirst().end())
+                .extracting(Term.End::reason)
+                .isEqualTo(Happening.HANDED_OVER);
+        assertRefused(move, Refusal.NOT_LEADER);
+    }
+
+    @Test
+    void aLeaderWithoutALeaseLosesTheLeadAtOnce() {
+        cluster.in(PAYMENTS, plain("a", "10.0.0.1:80"));
+        long b = cluster.in(PAYMENTS, agent("b", 1));
+
+        cluster.apply(to("b", true));
+
+        assertThat(leader().memberId()).isEqualTo("b");
+        assertThat(cluster.member(PAYMENTS, "a").leadOrder()).isGreaterThan(b);
+    }
+
+    @Test
+    void aRequestStandsAgainstThePlannerUntilTheLeaderIsNamed() {
+        List.of("a", "b", "c").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));
+        cluster.apply(to("b", true));
+        long view = cluster.view(PAYMENTS);
+
+        cluster.apply(to("b", true));
+        cluster.apply(to("c", false));
+        assertThat(cluster.view(PAYMENTS)).isEqualTo(view);
+
+        cluster.apply(to("a", true));
+        assertThat(leader().leading()).isNull();
+    }
+
+    @Test
+    void aMemberThatCannotLeadIsRefused() {
+        List.of("a", "b", "c").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));
+        amend("b", new Amendment.Drained(true));
+        cluster.apply(TestCluster.revoke(PAYMENTS, "c"));
+
+        assertRefused(to("b", true), Refusal.CANNOT_LEAD);
+        assertRefused(to("c", true), Refusal.CANNOT_LEAD);
+        assertRefused(new Command.MoveLead(PAYMENTS, leader().leadOrder(), "b", 99, true), Refusal.OTHER_INCARNATION);
+        assertRefused(new Command.MoveLead(PAYMENTS, leader().leadOrder(), "x", 1, true), Refusal.NOT_A_MEMBER);
+    }
+
+    @Test
+    void onlySoManyArePassedOver() {
+        int last = Command.MoveLead.MAX_PASSED + 2;
+        for (int number = 0; number <= last; number++) {
+            cluster.in(PAYMENTS, agent("m" + number, 1));
+        }
+        prefer("m" + last, 1);
+
+        assertThat(plan()).isEmpty();
+        assertRefused(to("m" + last, true), Refusal.TOO_MANY_AHEAD);
+        assertThat(cluster.apply(to("m" + (last - 1), true))).isInstanceOf(Result.Amended.class);
+    }
+
+    private void prefer(String memberId, int priority) {
+        amend(memberId, new Amendment.Described(Map.of(LeadPriority.KEY, Integer.toString(priority))));
+    }
+
+    private Optional<Command.MoveLead> plan() {
+        return planner.plan(cluster.state().view(PAYMENTS).orElseThrow(), nowNanos);
+    }
+
+    @Test
+    void theBestStandbyIsNextButTheLeaderStays() {
+        List.of("a", "b", "c", "d").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));
+        assertThat(plan()).isEmpty();
+        assertThat(planner.isIdle()).isTrue();
+
+        prefer("b", -1);
+        assertThat(plan()).contains(to("c", false));
+        assertThat(plan()).as("not again at once").isEmpty();
+        nowNanos += SECOND;
+        cluster.apply(plan().orElseThrow());
+
+        prefer("c", 5);
+        nowNanos += 3_600 * SECOND;
+        assertThat(plan()).isEmpty();
+        assertThat(planner.isDue(nowNanos + 3_600 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aMemberThatKeepsFailingTakesTheLeadBackEverLater() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
+        cluster.restart();
+        cluster.in(PAYMENTS, plain("spare", "10.0.0.1:80"));
+        List<Long> waits = new ArrayList<>();
+
+        for (int run = 1; run <= 8; run++) {
+            nowNanos += run == 8 ? 3_600 * SECOND : 0;
+            cluster.in(PAYMENTS, agent("best", run));
+            prefer("best", 1);
+            long begunNanos = nowNanos;
+            assertThat(plan()).isEmpty();
+            while (!planner.isDue(nowNanos)) {
+                nowNanos += SECOND;
+            }
+            cluster.apply(plan().orElseThrow());
+            assertThat(leader().memberId()).isEqualTo("best");
+            waits.add((nowNanos - begunNanos) / SECOND);
+            cluster.apply(cluster.leaving(PAYMENTS, "best"));
+            assertThat(plan()).isEmpty();
+            assertThat(planner.isIdle()).isFalse();
+        }
+
+        assertThat(waits).containsExactly(30L, 60L, 120L, 240L, 480L, 960L, 960L, 30L);
+    }
+}

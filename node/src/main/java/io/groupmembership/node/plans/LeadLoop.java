@@ -1,0 +1,69 @@
+package io.groupmembership.node.plans;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.lead.LeadPlanner;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.RaftNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Follows the priorities of members. A group without any has no planner. */
+public final class LeadLoop extends PlanLoop<LeadPlanner> {
+    public LeadLoop(RaftNode raft) {
+        super(raft, "lead-planner");
+    }
+
+    @Override
+    public void viewChanged(ViewChange change) {
+        if (planners.containsKey(change.group())
+                || Stream.concat(change.joined().stream(), change.amended().stream())
+                        .anyMatch(member -> member.priority() != 0)) {
+            changed(change.group());
+        }
+    }
+
+    @Override
+    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+        policyChanged(group, policy);
+    }
+
+    @Override
+    public void policyChanged(GroupKey group, GroupPolicy policy) {
+        if (planners.containsKey(group)) {
+            changed(group);
+        }
+    }
+
+    /** All, because a search for priorities would hold up the log. */
+    @Override
+    List<GroupKey> groupsIn(MembershipState state) {
+        return state.groups().stream().map(GroupView.Summary::group).toList();
+    }
+
+    @Override
+    boolean isDue(LeadPlanner planner) {
+        return planner.isDue(System.nanoTime());
+    }
+
+    @Override
+    Optional<CompletableFuture<Result>> plan(GroupKey group, long leadingTerm) {
+        // before the view is read, so that no later change is missed
+        LeadPlanner planner = planners.computeIfAbsent(group, _ -> new LeadPlanner());
+        Optional<GroupView> view = raft.read(state -> state.view(group));
+        Optional<Command.MoveLead> move = view.flatMap(one -> planner.plan(one, System.nanoTime()));
+        if (view.isEmpty() || planner.isIdle()) {
+            planners.remove(group);
+        }
+        // like a client's request, which is refused unless all nodes know its format
+        return move.map(command -> raft.submit(new Request(Optional.empty(), command)));
+    }
+}

@@ -1,0 +1,103 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.e2e.client.Group;
+import io.groupmembership.e2e.client.Started;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** People choose where the work runs, with real agents and commands. */
+@ExtendWith(Started.class)
+class ChoosingIT {
+    @TempDir
+    static Path directory;
+
+    private static ProcessCluster cluster;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        cluster = ProcessCluster.create(directory).startAll();
+    }
+
+    private static GmRun gm(String... arguments) throws IOException, InterruptedException {
+        return GmRun.of(directory, Map.of("GM_SERVER", cluster.urls()), arguments);
+    }
+
+    /** Its command fails if another copy has the lock. */
+    private static AgentProcess join(String group, String id, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.addAll(List.of("--", "sh", "-c"));
+        arguments.add("exec flock -n " + directory.resolve(group) + "$GM_SHARD sh -c 'echo works; exec sleep 600'");
+        AgentProcess agent = AgentProcess.join(directory, cluster.urls(), group, id, arguments.toArray(String[]::new));
+        agent.incarnation();
+        return agent;
+    }
+
+    private static void awaitWork(AgentProcess agent) {
+        await(agent.id() + " works").atMost(ProcessCluster.LIMIT).until(agent::output, out -> out.contains("works"));
+    }
+
+    @Test
+    void theLeadMovesToTheNamedMember() throws Exception {
+        new Group(cluster, "named").withPolicy(Group.PATIENT);
+        AgentProcess a = join("named", "a", "--while-leader");
+        AgentProcess b = join("named", "b", "--while-leader");
+        AgentProcess c = join("named", "c", "--while-leader");
+        awaitWork(a);
+
+        assertThat(gm("lead", "named", "c").out()).isEqualTo("c leads named with token " + c.incarnation() + "\n");
+
+        awaitWork(c);
+        assertThat(a.output()).contains("stopped named/a");
+        assertThat(b.output()).doesNotContain("leading");
+        assertThat(gm("history", "named").out()).contains("handed over the lead on request");
+        assertThat(gm("drain", "named", "c", "--wait").out()).isEqualTo("c is drained, and its work has stopped\n");
+        assertThat(c.output()).contains("not-leading named/c");
+        GmRun refused = gm("lead", "named", "c");
+        assertThat(refused.status()).isEqualTo(4);
+        assertThat(refused.err()).contains("can't lead now");
+    }
+
+    @Test
+    void theBestMemberIsNextAndTakesTheLeadBackIfThePolicySaysSo() throws Exception {
+        Group group = new Group(cluster, "ranked").withPolicy(Group.PATIENT);
+        assertThat(gm("policy", "ranked", "--preempt").out()).contains("takes the lead back");
+        AgentProcess a = join("ranked", "a", "--while-leader", "--priority", "9");
+        AgentProcess b = join("ranked", "b", "--while-leader");
+        AgentProcess c = join("ranked", "c", "--while-leader", "--priority", "5");
+        group.awaitView("b is passed over", view -> view.get("members").get(1).has("leadOrder"));
+
+        a.terminate();
+        awaitWork(c);
+        AgentProcess again = join("ranked", "a", "--while-leader", "--priority", "9");
+
+        await().atMost(ProcessCluster.LIMIT.multipliedBy(2)).until(again::output, out -> out.contains("works"));
+        assertThat(b.output()).doesNotContain("leading");
+    }
+
+    @Test
+    void twoOfThreeMembersAreActiveAndADrainWaitsForTheSpareOne() throws Exception {
+        new Group(cluster, "active").withPolicy(Group.PATIENT);
+        gm("shards", "active", "--count", "2");
+        awaitWork(join("active", "a", "--per-shard", "--max-shards", "1"));
+        awaitWork(join("active", "b", "--per-shard", "--max-shards", "1"));
+
+        GmRun stuck = gm("drain", "active", "a", "--wait", "--max-wait", "1s");
+        assertThat(stuck.status()).isOne();
+        assertThat(stuck.err()).contains("a still ");
+
+        AgentProcess spare = join("active", "c", "--per-shard", "--max-shards", "1");
+        assertThat(gm("drain", "active", "a", "--wait").status()).isZero();
+        awaitWork(spare);
+        assertThat(gm("shards", "active").out()).containsPattern("b +\\S+ +1 ").containsPattern("c +\\S+ +1 ");
+    }
+}
