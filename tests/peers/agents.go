@@ -36,6 +36,9 @@ func compareAgents(gm *gmCluster, etcd *etcdCluster) error {
 	members := make([]func(), agents)
 	defer inTurns(members, nil)
 	for _, step := range []string{"join", "roll-out"} {
+		if ours[step] == 0 {
+			return fmt.Errorf("gm bench agents has reported no %s", step)
+		}
 		began := time.Now()
 		if err := inTurns(members, etcd.campaign); err != nil {
 			return fmt.Errorf("etcd: %w", err)

@@ -65,6 +65,7 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        waits |= waiting.isGiven();
         if (waits && undo) {
             throw new CliFailure(ExitCode.USAGE, "--wait can't be combined with --undo");
         }
@@ -85,7 +86,7 @@ public final class DrainCommand implements Callable<Integer> {
         if (undo) {
             invocation.out().println(member + " gets work again");
         } else if (waits) {
-            invocation.out().println(member + " is drained, and its work has stopped");
+            invocation.out().println(member + " is drained: it neither leads nor owns a shard");
         } else if (amended.leadOrder() != 0) {
             invocation
                     .out()

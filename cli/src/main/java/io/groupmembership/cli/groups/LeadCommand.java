@@ -56,33 +56,43 @@ public final class LeadCommand implements Callable<Integer> {
         if (named.silent().stream().anyMatch(silent -> named.isAbout(silent, member))) {
             throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead stays where it is");
         }
-        Optional<String> before = named.leader();
-        Answer answer = named.client()
-                .send(Request.write(
-                        "POST",
-                        ApiPath.group(namespace.namespace(), group) + "/leaders",
-                        Json.write(new LeadRequest(member, null))));
-        if (answer.status() == 405 || Refusal.hasCode(answer, "not-found")) {
-            throw Refusal.olderNode(answer.server(), "gm lead", ", or use gm drain");
+        byte[] body = request(named);
+        LeadResponse response = Json.read(body, LeadResponse.class);
+        String result = member + " leads " + group + " with token " + response.token();
+        if (response.withdrawn()) {
+            result = "withdrew the request that " + member + " hands over. If its agent has heard of it, it still does";
+        } else {
+            Optional<String> former = named.leader();
+            waiting.until(() -> obstacle(named.leader(), former));
         }
-        byte[] body = Refusal.orAnswer(answer).body();
-        waiting.until(() -> named.leader()
-                .or(() -> Optional.of("nobody"))
-                .filter(leader -> !leader.equals(member))
-                .map(leader -> obstacle(leader, before)));
-        long token = Json.read(body, LeadResponse.class).token();
-        invocation
-                .out()
-                .println(output.isJson() ? Json.indent(body) : member + " leads " + group + " with token " + token);
+        invocation.out().println(output.isJson() ? Json.indent(body) : result);
         return ExitCode.OK;
     }
 
-    private String obstacle(String leader, Optional<String> before) {
-        if (!before.equals(Optional.of(leader))) {
-            throw new CliFailure(
-                    ExitCode.CONFLICT, leader + " leads instead of " + member + ": see gm history " + group);
+    private byte[] request(NamedGroup named) {
+        String path = ApiPath.group(namespace.namespace(), group) + "/leaders";
+        Answer answer = named.client().send(Request.write("POST", path, Json.write(new LeadRequest(member, null))));
+        if (answer.status() == 405 || Refusal.hasCode(answer, "not-found")) {
+            throw Refusal.olderNode(answer.server(), "gm lead", ", or use gm drain");
         }
-        return leader + " still leads. Its application may be stopping, or its agent may be too old for this: then use"
-                + " gm drain " + group + " " + leader + ". " + member + " is next";
+        if (answer.status() == 404) {
+            named.require();
+            throw new CliFailure(ExitCode.NOT_FOUND, "the group " + named + " has no member " + member);
+        }
+        return Refusal.orAnswer(answer).body();
+    }
+
+    private Optional<String> obstacle(Optional<String> leader, Optional<String> former) {
+        if (leader.equals(Optional.of(member))) {
+            return Optional.empty();
+        }
+        if (leader.isEmpty() || !leader.equals(former)) {
+            throw new CliFailure(
+                    ExitCode.CONFLICT,
+                    leader.orElse("nobody") + " leads instead of " + member + ": see gm history " + group
+                            + " --leaders");
+        }
+        return leader.map(name -> name + " still leads, and " + member + " is next. Its application may be stopping, or"
+                + " its agent may be too old for this: then use gm drain " + group + " " + name);
     }
 }

@@ -6,6 +6,7 @@ import io.groupmembership.cli.show.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Waits for the effect of a request, within a time limit. */
@@ -18,10 +19,15 @@ final class Waiting {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "How long to wait (default 1m). The request stays in force after that.")
-    private Duration limit = Duration.ofMinutes(1);
+    private @Nullable Duration given;
+
+    boolean isGiven() {
+        return given != null;
+    }
 
     /** @param obstacle says what is still in the way; empty when the wait is over */
     void until(Supplier<Optional<String>> obstacle) throws InterruptedException {
+        Duration limit = given == null ? Duration.ofMinutes(1) : given;
         long begunNanos = System.nanoTime();
         for (Optional<String> left = obstacle.get(); left.isPresent(); left = obstacle.get()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);

@@ -2,6 +2,7 @@ package io.groupmembership.protocol;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A number in a member's metadata. Of the members that can lead, the one with the largest is next. */
 public final class LeadPriority {
@@ -9,12 +10,13 @@ public final class LeadPriority {
     public static final String KEY = "groupmembership.io/priority";
 
     private static final int MOST = 1_000;
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,4}");
 
     private LeadPriority() {}
 
     /** A phrase that follows the field's name; empty if the text is valid. */
     public static Optional<String> problem(String text) {
-        return text.matches("-?[0-9]{1,4}") && Math.abs(Integer.parseInt(text)) <= MOST
+        return NUMBER.matcher(text).matches() && Math.abs(Integer.parseInt(text)) <= MOST
                 ? Optional.empty()
                 : Optional.of("must be a whole number from -" + MOST + " to " + MOST);
     }

@@ -99,8 +99,11 @@ public sealed interface Result {
         UNKNOWN_NAMESPACE,
         /** The number is how many members the namespace has. */
         NAMESPACE_NOT_EMPTY,
-        /** The member is held back, on its way out, or without a token. */
-        CANNOT_LEAD,
+        /** This and the next three say why a member can't lead. */
+        DRAINED,
+        NOT_READY,
+        REVOKED,
+        NO_TOKEN,
         /** The number is how many members may be ahead of the one that is to lead. */
         TOO_MANY_AHEAD;
 

@@ -1,8 +1,5 @@
 package io.groupmembership.node.api;
 
-import java.time.Duration;
-import java.util.Map;
-import java.util.UUID;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,8 +14,11 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -145,7 +145,8 @@ class AccessLimitsApiTest {
             CompletableFuture<?> ended = CompletableFuture.allOf(
                     endOfStream(vertx, GROUP + "?watch=true"),
                     endOfStream(
-                            vertx, GROUP + "?watch=true&memberId=a&incarnation=" + incarnation + "&instance=" + instance));
+                            vertx,
+                            GROUP + "?watch=true&memberId=a&incarnation=" + incarnation + "&instance=" + instance));
 
             Files.writeString(PolicyNode.file(), policy.replace("[get, watch]", "[get]"));
 

@@ -5,5 +5,7 @@ package io.groupmembership.protocol.api;
  *
  * @param view a view that includes the change
  * @param token the one that the member leads with
+ * @param withdrawn whether the member is the leader, and had been asked to hand over. If its agent has heard of that, it
+ *     hands over all the same
  */
-public record LeadResponse(String namespace, String group, String memberId, long view, long token) {}
+public record LeadResponse(String namespace, String group, String memberId, long view, long token, boolean withdrawn) {}

@@ -111,9 +111,12 @@ public class StreamLag {
     /** The time until the agent moves, unless something happens before; not positive if it should move now. */
     public long leftNanos(long nowNanos) {
         long untilSign = leaseEndsNanos - nowNanos;
+        long waitNanos = patienceNanos << moves;
         if (isBehind()) {
             untilSign = Math.min(untilSign, behindSinceNanos - nowNanos);
+        } else {
+            waitNanos = Math.max(waitNanos, fencedPatienceNanos);
         }
-        return Math.max(untilSign, progressNanos - nowNanos) + Math.max(patienceNanos << moves, fencedPatienceNanos);
+        return Math.max(untilSign, progressNanos - nowNanos) + waitNanos;
     }
 }

@@ -16,6 +16,8 @@ import java.util.OptionalLong;
  *   <li>If the policy preempts, that standby gets the lead once it has outranked the same leader for 30 s.
  *   <li>Each such move doubles the wait, up to 16 minutes, so that a member that fails as leader does not interrupt the
  *       others all the time. After an hour without one, it is 30 s again.
+ *   <li>While leaders fail ({@link FailingLeaders}), nothing moves, so that every member gets its turn.
+ *   <li>There is at most one move a second, and 20 members a second are passed over, because each asks for a new token.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -24,39 +26,39 @@ public class LeadPlanner {
     public static final long FIRST_WAIT_NANOS = 30_000_000_000L;
     private static final int MAX_DOUBLINGS = 5;
     private static final long MEMORY_NANOS = 3_600_000_000_000L;
-    private static final long REPEAT_NANOS = 1_000_000_000;
+    private static final long PAUSE_NANOS = 1_000_000_000;
+    private static final long NANOS_FOR_EACH_PASSED = 50_000_000;
 
     /** By orders, because a member gets a new one each time that it could not lead. */
     private record Contest(long token, long order) {}
 
+    private final FailingLeaders leaders = new FailingLeaders();
     private Optional<Contest> contest = Optional.empty();
     private long contestEndsNanos;
     private long preemptedToken;
     private long preemptedNanos;
     private int doublings;
     private boolean hasPriorities;
-    private Optional<Command.MoveLead> last = Optional.empty();
-    private OptionalLong dueNanos = OptionalLong.empty();
+    private OptionalLong pauseEndsNanos = OptionalLong.empty();
 
     /** Call this after each change, and when it {@link #isDue}. */
     public Optional<Command.MoveLead> plan(GroupView view, long nowNanos) {
         doublings = nowNanos - preemptedNanos < MEMORY_NANOS ? doublings : 0;
         hasPriorities = view.members().stream().anyMatch(member -> member.priority() != 0);
+        pauseEndsNanos = isPaused(nowNanos) ? pauseEndsNanos : OptionalLong.empty();
         Optional<Contest> before = contest;
         contest = Optional.empty();
-        Optional<Command.MoveLead> move = LeadEligibility.leads(view.members())
-                .filter(leader -> hasPriorities && !leader.eligibility().yields())
-                .flatMap(leader -> plan(view, leader, before, nowNanos));
-        if (move.isPresent() && move.equals(last) && !isDue(nowNanos)) {
-            return Optional.empty();
+        Optional<Member> leader = LeadEligibility.leads(view.members());
+        leader.ifPresent(one -> leaders.saw(one, nowNanos));
+        if (hasPriorities && leaders.fail() && !isPaused(nowNanos)) {
+            pauseEndsNanos = OptionalLong.of(nowNanos + PAUSE_NANOS);
         }
-        last = move;
-        if (move.isPresent()) {
-            dueNanos = OptionalLong.of(nowNanos + REPEAT_NANOS);
-        } else {
-            dueNanos = contest.isPresent() ? OptionalLong.of(contestEndsNanos) : OptionalLong.empty();
-        }
-        return move;
+        return leader.filter(one -> hasPriorities && !one.eligibility().yields())
+                .flatMap(one -> plan(view, one, before, nowNanos));
+    }
+
+    private boolean isPaused(long nowNanos) {
+        return pauseEndsNanos.isPresent() && nowNanos - pauseEndsNanos.getAsLong() < 0;
     }
 
     private Optional<Command.MoveLead> plan(GroupView view, Member leader, Optional<Contest> before, long nowNanos) {
@@ -83,9 +85,16 @@ public class LeadPlanner {
         boolean now = view.policy().preempts()
                 && highest > leader.priority()
                 && hasWaited(new Contest(token, order), before, nowNanos);
-        return now || ahead.stream().anyMatch(Member::isCandidate)
-                ? Optional.of(new Command.MoveLead(view.group(), token, best.memberId(), best.incarnation(), now))
-                : Optional.empty();
+        if (isPaused(nowNanos) || !(now || ahead.stream().anyMatch(Member::isCandidate))) {
+            return Optional.empty();
+        }
+        if (now && preemptedToken != token) {
+            preemptedToken = token;
+            preemptedNanos = nowNanos;
+            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+        }
+        pauseEndsNanos = OptionalLong.of(nowNanos + Math.max(PAUSE_NANOS, ahead.size() * NANOS_FOR_EACH_PASSED));
+        return Optional.of(new Command.MoveLead(view.group(), token, best.memberId(), best.incarnation(), now));
     }
 
     private boolean hasWaited(Contest present, Optional<Contest> before, long nowNanos) {
@@ -93,22 +102,18 @@ public class LeadPlanner {
         if (!contest.equals(before)) {
             contestEndsNanos = nowNanos + waitNanos();
         }
-        boolean isOver = nowNanos - contestEndsNanos >= 0;
-        if (isOver && preemptedToken != present.token) {
-            preemptedToken = present.token;
-            preemptedNanos = nowNanos;
-            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
-        }
-        return isOver;
+        return nowNanos - contestEndsNanos >= 0;
     }
 
     protected long waitNanos() {
         return FIRST_WAIT_NANOS << doublings;
     }
 
-    /** Whether a proposal may have been lost, or a wait is over. */
+    /** Whether a pause or a wait is over. A proposal that was lost is repeated then. */
     public boolean isDue(long nowNanos) {
-        return dueNanos.isPresent() && nowNanos - dueNanos.getAsLong() >= 0;
+        return pauseEndsNanos.isPresent()
+                ? !isPaused(nowNanos)
+                : contest.isPresent() && nowNanos - contestEndsNanos >= 0;
     }
 
     /** Whether a new planner would do the same, and nothing until a member has a priority. */

@@ -78,7 +78,7 @@ class LeadRules {
             return refused(Refusal.OTHER_INCARNATION, heir.incarnation());
         }
         if (!heir.isCandidate() || heir.isHeldBack()) {
-            return refused(Refusal.CANNOT_LEAD, 0);
+            return refused(whyCannotLead(heir), 0);
         }
         Member leader = group.leads().orElseThrow();
         if (leader.leadOrder() != move.token()) {
@@ -97,6 +97,16 @@ class LeadRules {
             changes = ahead > 0 && !yields;
         }
         return changes ? Optional.empty() : Optional.of(done(group, heir));
+    }
+
+    private static Refusal whyCannotLead(Member member) {
+        if (member.revocation() != null) {
+            return Refusal.REVOKED;
+        }
+        if (member.eligibility().drained()) {
+            return Refusal.DRAINED;
+        }
+        return member.eligibility().unready() && member.isHeldBack() ? Refusal.NOT_READY : Refusal.NO_TOKEN;
     }
 
     /** The standbys that would lead before the heir; at most one more than the limit. */

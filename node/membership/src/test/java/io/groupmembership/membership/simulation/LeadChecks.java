@@ -79,10 +79,14 @@ final class LeadChecks {
 
     /** A leader is not interrupted for a priority soon after it has begun. */
     void planned(Command.MoveLead move) {
-        long ledNanos = simulation.world.now() - termsBegun.getOrDefault(move.token(), Long.MIN_VALUE / 2);
+        long ledNanos = nanosSinceBeginOf(move.token());
         if (move.now() && ledNanos < Drift.BOUND.held(LeadPlanner.FIRST_WAIT_NANOS)) {
             throw new Violation("flapping: " + move + " after " + ledNanos / World.MILLI + " ms");
         }
+    }
+
+    private long nanosSinceBeginOf(long token) {
+        return simulation.world.now() - termsBegun.getOrDefault(token, Long.MIN_VALUE / 2);
     }
 
     /** Older agents ignore a request to yield, and streams of whole views don't carry it. */
@@ -91,8 +95,8 @@ final class LeadChecks {
                 && simulation.nodes().stream().noneMatch(Node::sendsWholeViews);
     }
 
-    /** No standby has a higher priority than the one that is next. */
-    private static void checkLine(MembershipState state) {
+    /** Once a leader has worked for a while, no standby has a higher priority than the one that is next. */
+    private void checkLine(MembershipState state) {
         List<Member> line = state.view(Faults.PAYMENTS).map(GroupView::members).orElse(List.of()).stream()
                 .filter(member -> member.leadOrder() != 0)
                 .sorted(Comparator.comparingLong(Member::leadOrder))
@@ -102,7 +106,9 @@ final class LeadChecks {
         if (standbys.stream()
                         .anyMatch(member ->
                                 member.priority() > standbys.getFirst().priority())
-                && !line.getFirst().eligibility().yields()) {
+                && !line.getFirst().eligibility().yields()
+                && !line.getFirst().eligibility().unready()
+                && nanosSinceBeginOf(line.getFirst().leadOrder()) > 45 * World.SECOND) {
             throw new Violation("choice: " + standbys.getFirst().memberId() + " is next, but is not the best");
         }
     }

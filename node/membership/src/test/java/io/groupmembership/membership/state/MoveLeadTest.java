@@ -117,8 +117,8 @@ class MoveLeadTest {
         amend("b", new Amendment.Drained(true));
         cluster.apply(TestCluster.revoke(PAYMENTS, "c"));
 
-        assertRefused(to("b", true), Refusal.CANNOT_LEAD);
-        assertRefused(to("c", true), Refusal.CANNOT_LEAD);
+        assertRefused(to("b", true), Refusal.DRAINED);
+        assertRefused(to("c", true), Refusal.REVOKED);
         assertRefused(new Command.MoveLead(PAYMENTS, leader().leadOrder(), "b", 99, true), Refusal.OTHER_INCARNATION);
         assertRefused(new Command.MoveLead(PAYMENTS, leader().leadOrder(), "x", 1, true), Refusal.NOT_A_MEMBER);
     }
@@ -163,6 +163,44 @@ class MoveLeadTest {
     }
 
     @Test
+    void preferredMembersThatFailAsLeadersLetAnotherHaveItsTurn() {
+        for (String id : List.of("p1", "p2", "healthy", "p3")) {
+            cluster.in(PAYMENTS, agent(id, 1).standingBy());
+            prefer(id, id.equals("healthy") ? 0 : 10);
+        }
+        List<String> leaders = new ArrayList<>();
+
+        while (!leader().memberId().equals("healthy") && leaders.size() < 10) {
+            Member failing = leader();
+            leaders.add(failing.memberId());
+            for (int second = 0; second < 120; second++) {
+                plan().ifPresent(cluster::apply);
+                nowNanos += SECOND;
+            }
+            amend(failing.memberId(), new Amendment.GivesUp(failing.leadOrder()));
+            List.of("p1", "p2", "p3", "healthy").forEach(id -> amend(id, new Amendment.Leads(true)));
+        }
+
+        assertThat(leaders).containsExactly("p1", "p2");
+    }
+
+    @Test
+    void aMoveThatPassesOverManyIsFollowedByALongerPause() {
+        for (int number = 0; number <= 102; number++) {
+            cluster.in(PAYMENTS, plain("m" + number, "10.0.0.1:80"));
+        }
+        prefer("m101", 1);
+        cluster.apply(plan().orElseThrow());
+        prefer("m102", 2);
+
+        nowNanos += 4 * SECOND;
+        assertThat(plan()).isEmpty();
+        nowNanos += SECOND;
+        assertThat(planner.isDue(nowNanos)).isTrue();
+        assertThat(plan()).contains(to("m102", false));
+    }
+
+    @Test
     void aMemberThatKeepsFailingTakesTheLeadBackEverLater() {
         cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
         cluster.restart();
@@ -174,11 +212,12 @@ class MoveLeadTest {
             cluster.in(PAYMENTS, agent("best", run));
             prefer("best", 1);
             long begunNanos = nowNanos;
-            assertThat(plan()).isEmpty();
-            while (!planner.isDue(nowNanos)) {
+            Optional<Command.MoveLead> move = plan();
+            while (move.isEmpty() && nowNanos - begunNanos < 1_000 * SECOND) {
                 nowNanos += SECOND;
+                move = planner.isDue(nowNanos) ? plan() : move;
             }
-            cluster.apply(plan().orElseThrow());
+            cluster.apply(move.orElseThrow());
             assertThat(leader().memberId()).isEqualTo("best");
             waits.add((nowNanos - begunNanos) / SECOND);
             cluster.apply(cluster.leaving(PAYMENTS, "best"));

@@ -5,6 +5,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
@@ -45,25 +46,38 @@ class LeadMoves {
                 http,
                 List.of(group.namespace(), group.name(), "leaders"),
                 digest -> digest.add(memberId).add(token.orElse(0L)));
-        return reads.readLatest(state -> new Command.MoveLead(
-                        group,
-                        token.or(() -> state.leader(group).map(Member::leadOrder))
-                                .orElse(0L),
-                        memberId,
-                        state.member(group, memberId).map(Member::incarnation).orElse(0L),
-                        true))
-                .thenCompose(move -> writes.propose(new Request(key, move)))
-                .thenApply(result -> {
-                    if (token.isEmpty() && result.equals(new Result.Refused(Result.Refusal.NOT_LEADER, 0))) {
-                        throw Problems.conflict("not-leader", "the lead has moved meanwhile: nothing was changed");
-                    }
-                    Result.Amended heir = (Result.Amended) Refusals.accepted(result);
-                    return new LeadResponse(
-                            group.namespace(),
-                            group.name(),
+        return reads.readLatest(state -> Reading.of(state, group, memberId, token))
+                .thenCompose(read -> writes.propose(new Request(key, read.command))
+                        .thenApply(result -> response(read, result, token.isPresent())));
+    }
+
+    private record Reading(Command.MoveLead command, boolean withdraws) {
+        static Reading of(MembershipState state, GroupKey group, String memberId, Optional<Long> token) {
+            Optional<Member> heir = state.member(group, memberId);
+            return new Reading(
+                    new Command.MoveLead(
+                            group,
+                            token.or(() -> state.leader(group).map(Member::leadOrder))
+                                    .orElse(0L),
                             memberId,
-                            heir.view(),
-                            heir.leading().order());
-                });
+                            heir.map(Member::incarnation).orElse(0L),
+                            true),
+                    heir.filter(member -> member.eligibility().yields()).isPresent());
+        }
+    }
+
+    private static LeadResponse response(Reading read, Result result, boolean namesToken) {
+        if (!namesToken && result.equals(new Result.Refused(Result.Refusal.NOT_LEADER, 0))) {
+            throw Problems.conflict("not-leader", "the lead has moved meanwhile: nothing was changed");
+        }
+        Result.Amended heir = (Result.Amended) Refusals.accepted(result);
+        GroupKey group = read.command.group();
+        return new LeadResponse(
+                group.namespace(),
+                group.name(),
+                read.command.memberId(),
+                heir.view(),
+                heir.leading().order(),
+                read.withdraws);
     }
 }

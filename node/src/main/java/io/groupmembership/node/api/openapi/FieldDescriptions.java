@@ -99,7 +99,8 @@ final class FieldDescriptions {
                     "LeadResponse",
                     Map.of(
                             "view", "a view that includes the change",
-                            "token", "the fencing token that the member leads with")),
+                            "token", "the fencing token that the member leads with",
+                            "withdrawn", "the member leads, but had been asked to hand over, and may still do so")),
             Map.entry(
                     "View",
                     Map.of(

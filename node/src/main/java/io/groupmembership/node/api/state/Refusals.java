@@ -85,17 +85,20 @@ public final class Refusals {
                         "namespace-not-empty",
                         "the namespace has " + members(number)
                                 + ", so nothing was deleted: stop or evict all members (--evict)");
-            case CANNOT_LEAD ->
-                Problems.conflict(
-                        "cannot-lead",
-                        "the member can't lead now: it is drained, not ready, on its way out or without a token");
-            case TOO_MANY_AHEAD ->
-                Problems.conflict(
-                        "cannot-lead", "more than " + number + " members are ahead of this one in line for the lead");
+            case DRAINED -> cannotLead("it is drained");
+            case NOT_READY -> cannotLead("it is not ready");
+            case REVOKED -> cannotLead("it is being removed");
+            case NO_TOKEN ->
+                cannotLead("it has no token. Its agent has not asked for a new one yet, or it has no agent");
+            case TOO_MANY_AHEAD -> cannotLead("more than " + number + " members are ahead of it");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->
                 Problems.conflict("refused", "the cluster's current nodes do not allow it");
         };
+    }
+
+    private static ProblemException cannotLead(String why) {
+        return Problems.conflict("cannot-lead", "the member can't lead now: " + why);
     }
 
     /** Names the limit of a namespace that caused the refusal. */

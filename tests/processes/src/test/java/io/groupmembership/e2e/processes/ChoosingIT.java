@@ -59,12 +59,13 @@ class ChoosingIT {
         awaitWork(c);
         assertThat(a.output()).contains("stopped named/a");
         assertThat(b.output()).doesNotContain("leading");
-        assertThat(gm("history", "named").out()).contains("handed over the lead on request");
-        assertThat(gm("drain", "named", "c", "--wait").out()).isEqualTo("c is drained, and its work has stopped\n");
+        assertThat(gm("history", "named", "--leaders").out()).contains("handed over the lead on request");
+        assertThat(gm("drain", "named", "c", "--wait").out())
+                .isEqualTo("c is drained: it neither leads nor owns a shard\n");
         assertThat(c.output()).contains("not-leading named/c");
         GmRun refused = gm("lead", "named", "c");
         assertThat(refused.status()).isEqualTo(4);
-        assertThat(refused.err()).contains("can't lead now");
+        assertThat(refused.err()).contains("can't lead now: it is drained");
     }
 
     @Test
