@@ -138,9 +138,6 @@ spec:
                   description: How many members the group may have, 1 to 100000. Defaults to 100000.
                   minimum: 1
                   maximum: 100000
-                preempt:
-                  type: boolean
-                  description: Whether a member with a higher priority takes the lead back, after 30 seconds. Defaults to false.
                 service:
                   type: string
                   description: The name of a Service in this namespace whose endpoints are the members. It must have no selector.
@@ -164,6 +161,9 @@ spec:
                       description: The number of shards, 0 to 65536. A change stops all shards first, because keys get other shards.
                       minimum: 0
                       maximum: 65536
+                preempt:
+                  type: boolean
+                  description: Whether a member with a higher priority takes the lead back, after 30 seconds. Defaults to false.
             status:
               type: object
               description: The observed state. It may be a second old or more. For the current view, ask a node.

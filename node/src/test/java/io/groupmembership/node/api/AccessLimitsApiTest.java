@@ -133,26 +133,27 @@ class AccessLimitsApiTest {
     @Tag("slow")
     void aStreamEndsWhenItsRightIsWithdrawn() throws Exception {
         String policy = Files.readString(PolicyNode.file());
+        String group = GROUP + "-watched";
         UUID instance = UUID.randomUUID();
         long incarnation = given().header("Authorization", "Bearer all-token")
                 .contentType("application/json")
                 .body(Map.of("memberId", "a", "address", "127.0.0.1:9", "heartbeat", "udp", "instance", instance))
-                .post(GROUP + "/members")
+                .post(group + "/members")
                 .jsonPath()
                 .getLong("incarnation");
         Vertx vertx = Vertx.vertx();
         try {
             CompletableFuture<?> ended = CompletableFuture.allOf(
-                    endOfStream(vertx, GROUP + "?watch=true"),
+                    endOfStream(vertx, group + "?watch=true"),
                     endOfStream(
                             vertx,
-                            GROUP + "?watch=true&memberId=a&incarnation=" + incarnation + "&instance=" + instance));
+                            group + "?watch=true&memberId=a&incarnation=" + incarnation + "&instance=" + instance));
 
             Files.writeString(PolicyNode.file(), policy.replace("[get, watch]", "[get]"));
 
             assertThat(ended).succeedsWithin(Duration.ofSeconds(60));
-            assertThat(get("reader-token", GROUP + "?watch=true").statusCode()).isEqualTo(403);
-            assertThat(get("reader-token", GROUP).jsonPath().getList("members.memberId"))
+            assertThat(get("reader-token", group + "?watch=true").statusCode()).isEqualTo(403);
+            assertThat(get("reader-token", group).jsonPath().getList("members.memberId"))
                     .contains("a");
         } finally {
             Files.writeString(PolicyNode.file(), policy);
