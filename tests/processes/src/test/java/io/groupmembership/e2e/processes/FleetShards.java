@@ -2,6 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
@@ -59,7 +60,7 @@ final class FleetShards implements Started.Part {
         return kept.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** When a member last got a list. */
+    /** When a member last got a list that is no repetition. */
     Instant heardAt() {
         return heardAt;
     }
@@ -76,14 +77,16 @@ final class FleetShards implements Started.Part {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             BufferedReader lines =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8), 512);
+            JsonNode last = JSON.nullNode();
             // each event is one chunk, and the chunk of length 0 ends the stream
             for (String line = lines.readLine(); line != null && !line.equals("0"); line = lines.readLine()) {
                 if (!line.startsWith(DATA)) {
                     continue;
                 }
                 JsonNode list = JSON.readTree(line.substring(DATA.length()));
-                if (list.has("kept")) {
+                if (list.has("kept") && !((ObjectNode) list).without("position").equals(last)) {
                     heardAt = Instant.now();
+                    last = list;
                     kept.put(id, list.required("kept").size());
                     if (!list.required("recalled").isEmpty()) {
                         report(node, path, list.required("recalled"));

@@ -67,7 +67,7 @@ class ShardsSoak {
         // the log's index tells nothing here, because the nodes renew their own leases through the log
         long number = nextIncarnation("probe-1");
         Instant heardAt = shards.heardAt();
-        await("no event at rest")
+        await("no change at rest")
                 .during(Duration.ofSeconds(20))
                 .atMost(Nodes.LIMIT)
                 .until(() -> shards.heardAt().equals(heardAt));
