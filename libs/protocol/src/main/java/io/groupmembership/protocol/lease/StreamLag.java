@@ -1,5 +1,7 @@
 package io.groupmembership.protocol.lease;
 
+import java.util.OptionalLong;
+
 /**
  * Decides when an agent moves its stream to another node. A stream from a node that is frozen or cut off looks
  * like that of a quiet group, so the agent needs another sign that it is missing changes.
@@ -9,7 +11,7 @@ package io.groupmembership.protocol.lease;
  * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a stream
  * brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each move
  * that brings no view, so that slow nodes get the time to answer. Once a node has sent the own state of a member without
- * a lease, the agent waits for its repetition instead. Otherwise the agents that an overload has fenced would
+ * a lease, the agent stays there for eight seconds. Otherwise the agents that an overload has fenced would
  * keep it up by reconnecting.
  *
  * <p>Not thread-safe.
@@ -38,8 +40,8 @@ public class StreamLag {
     private long patienceNanos = SECOND_NANOS;
     private int moves;
 
-    /** 0 unless the present stream has brought the state of a member without a lease. */
-    private long fencedPatienceNanos;
+    /** Present once the stream has brought the state of a member without a lease. */
+    private OptionalLong restEndsNanos = OptionalLong.empty();
 
     public StreamLag(long nowNanos) {
         this.leaseEndsNanos = nowNanos + FIRST_LEASE_NANOS;
@@ -72,7 +74,7 @@ public class StreamLag {
             moves = 0;
         }
         leaseEndsNanos = endsNanos;
-        fencedPatienceNanos = 0;
+        restEndsNanos = OptionalLong.empty();
     }
 
     /** The stream has brought a view of the whole group. */
@@ -85,11 +87,13 @@ public class StreamLag {
         knownView = view;
         knownPosition = position;
         moves = 0;
-        fencedPatienceNanos = position != 0 && leaseEndsNanos - progressNanos <= 0 ? nanosForRepetition() : 0;
+        if (position != 0 && leaseEndsNanos - progressNanos <= 0 && restEndsNanos.isEmpty()) {
+            restEndsNanos = OptionalLong.of(progressNanos + restNanos());
+        }
     }
 
-    protected long nanosForRepetition() {
-        return OwnState.REPEAT_NANOS + SECOND_NANOS;
+    protected long restNanos() {
+        return SECOND_NANOS << MAX_DOUBLINGS;
     }
 
     /** A stream was requested, or has brought some bytes. */
@@ -99,7 +103,7 @@ public class StreamLag {
 
     public void moved(long nowNanos) {
         moves = Math.min(moves + 1, MAX_DOUBLINGS);
-        fencedPatienceNanos = 0;
+        restEndsNanos = OptionalLong.empty();
         progressNanos = nowNanos;
     }
 
@@ -111,12 +115,12 @@ public class StreamLag {
     /** The time until the agent moves, unless something happens before; not positive if it should move now. */
     public long leftNanos(long nowNanos) {
         long untilSign = leaseEndsNanos - nowNanos;
-        long waitNanos = patienceNanos << moves;
+        long untilRested = Long.MIN_VALUE;
         if (isBehind()) {
             untilSign = Math.min(untilSign, behindSinceNanos - nowNanos);
-        } else {
-            waitNanos = Math.max(waitNanos, fencedPatienceNanos);
+        } else if (restEndsNanos.isPresent()) {
+            untilRested = restEndsNanos.getAsLong() - nowNanos;
         }
-        return Math.max(untilSign, progressNanos - nowNanos) + waitNanos;
+        return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (patienceNanos << moves));
     }
 }

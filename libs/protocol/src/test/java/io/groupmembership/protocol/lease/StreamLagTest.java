@@ -48,12 +48,16 @@ class StreamLagTest {
     }
 
     @Test
-    void aFencedMemberKeepsAStreamThatRepeatsItsState() {
+    void aFencedMemberStaysForAWhileWithANodeThatHasSentItsState() {
         lag.progressed(101 * SECOND);
         lag.reached(4, 70);
-        assertThat(lag.leftNanos(101 * SECOND)).isGreaterThan(OwnState.REPEAT_NANOS);
+        assertThat(lag.leftNanos(101 * SECOND)).isEqualTo(8 * SECOND);
 
-        lag.leaseEndsAt(110 * SECOND, 102 * SECOND);
+        lag.progressed(106 * SECOND);
+        lag.reached(4, 70);
+        assertThat(lag.leftNanos(106 * SECOND)).as("the node may be cut off").isEqualTo(3 * SECOND);
+
+        lag.leaseEndsAt(110 * SECOND, 107 * SECOND);
         assertThat(lag.leftNanos(110 * SECOND)).isEqualTo(SECOND);
     }
 

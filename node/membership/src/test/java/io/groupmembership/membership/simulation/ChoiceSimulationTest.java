@@ -35,6 +35,13 @@ class ChoiceSimulationTest {
         assertThat(tally.handovers()).isGreaterThan(4L * QUICK_SEEDS);
     }
 
+    /** Its node is out of the configuration, and keeps repeating a state in which the member is still there. */
+    @Test
+    void aFencedAgentLeavesANodeThatIsCutOff() {
+        assertThat(Simulation.run(Plan.ofChoices(1_118), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
     private static Parts with(LeadMistake mistake) {
         return new Parts() {
             @Override

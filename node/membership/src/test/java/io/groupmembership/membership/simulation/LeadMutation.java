@@ -109,12 +109,12 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                         return false;
                     }
                 }),
-                new LeadMutation("a fenced agent does not wait for a repetition", "storm", new Parts() {
+                new LeadMutation("a fenced agent does not rest between moves", "storm", new Parts() {
                     @Override
                     StreamLag streamLag(long nowNanos) {
                         return new StreamLag(nowNanos) {
                             @Override
-                            protected long nanosForRepetition() {
+                            protected long restNanos() {
                                 return 0;
                             }
                         };

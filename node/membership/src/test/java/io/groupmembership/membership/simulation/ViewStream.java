@@ -28,6 +28,7 @@ final class ViewStream {
     private final Optional<UUID> instance;
     private final boolean isOwn;
     private final boolean mayHaveOlderMonitor;
+    private final long openedNanos;
     private boolean isDue = true;
     private List<?> told = List.of();
     private long position;
@@ -37,6 +38,7 @@ final class ViewStream {
 
     ViewStream(Simulation simulation, Agent agent, Node node, Errand.Follow errand) {
         this.world = simulation.world;
+        this.openedNanos = world.now();
         this.agent = agent;
         this.node = node;
         this.incarnation = errand.incarnation();
@@ -212,9 +214,9 @@ final class ViewStream {
         }
     }
 
-    /** Whether it has brought the member's own state so recently that no repetition is due. */
+    /** Whether it has brought the member's own state and is young. */
     boolean wasJustHeard() {
-        return !told.isEmpty() && !silent && world.now() - lastArrivalNanos < OwnState.REPEAT_NANOS / 2;
+        return !told.isEmpty() && !silent && world.now() - openedNanos < OwnState.REPEAT_NANOS / 2;
     }
 
     boolean isSilent() {
