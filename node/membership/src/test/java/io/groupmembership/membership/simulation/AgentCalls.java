@@ -57,6 +57,9 @@ final class AgentCalls {
     /** How many streams in a row have brought the state of the fenced member, and were given up at once. */
     private int hastyMoves;
 
+    /** A member that is fenced again and again may move once each time. */
+    private @Nullable Long lastLeaseEndsNanos;
+
     /** For a mutation. */
     private long skippedView;
 
@@ -320,7 +323,9 @@ final class AgentCalls {
 
     private void end(ViewStream ended) {
         boolean isHasty = ended.wasJustHeard() && agent.state.now().state() == MemberState.FENCED;
-        hastyMoves = isHasty ? hastyMoves + 1 : 0;
+        Long leaseEndsNanos = agent.state.now().leaseEndsNanos();
+        hastyMoves = isHasty && Objects.equals(leaseEndsNanos, lastLeaseEndsNanos) ? hastyMoves + 1 : 0;
+        lastLeaseEndsNanos = leaseEndsNanos;
         if (hastyMoves > MAX_HASTY_MOVES) {
             throw new Violation("storm: " + agent.name() + " keeps leaving streams that work");
         }
