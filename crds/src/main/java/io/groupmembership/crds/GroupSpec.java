@@ -50,10 +50,6 @@ public record GroupSpec(
         return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value, preempt);
     }
 
-    public GroupSpec withPreempt(@Nullable Boolean value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, shards, value);
-    }
-
     public GroupSpec withClusterRef(@Nullable ClusterRef value) {
         return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards, preempt);
     }

@@ -124,8 +124,7 @@ class ModelAgreementTest {
             }
             case Class<?> c when c == Integer.class || c == int.class -> assertType(path, schema, "integer", "int32");
             case Class<?> c when c == Long.class || c == long.class -> assertType(path, schema, "integer", "int64");
-            case Class<?> c when c == boolean.class -> assertType(path, schema, "boolean", "");
-            case Class<?> c when c == Boolean.class -> assertType(path, schema, "boolean", "");
+            case Class<?> c when c == Boolean.class || c == boolean.class -> assertType(path, schema, "boolean", "");
             case Class<?> c when c == Instant.class -> assertType(path, schema, "string", "date-time");
             case Class<?> c
             when c == Quantity.class ->

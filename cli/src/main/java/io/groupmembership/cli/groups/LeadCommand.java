@@ -54,7 +54,7 @@ public final class LeadCommand implements Callable<Integer> {
         ApiPath.checkMember(member);
         NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
         if (named.silent().stream().anyMatch(silent -> named.isAbout(silent, member))) {
-            throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead stays where it is");
+            throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead does not move");
         }
         byte[] body = request(named);
         LeadResponse response = Json.read(body, LeadResponse.class);
