@@ -32,6 +32,9 @@ int64_t process_started(void);
 // Reads the beginning of a file as a string.
 bool read_text(const char *path, char *text, size_t size);
 
+// Closes all files but the standard ones and this one: Java's own are inherited too. False with errno if that fails.
+bool close_inherited(int kept);
+
 // Writes a line to standard error. Drops it if nobody reads there.
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -189,3 +192,13 @@ int run_in_pod(int port, const char *program, char **arguments);
 
 // Runs the command once, as the agent at the other end of the socket says.
 _Noreturn void run_for_agent(int socket, char **command);
+
+// ---- supervisor.c
+
+// Joins the agent's record, unless the file is -1. False with errno if that fails.
+bool record_open(int file);
+
+void record_count_runs(int more);
+
+// Waits until the agent with this record has ended, and has the member leave if it is safe.
+_Noreturn void supervise(int file);

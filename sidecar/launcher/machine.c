@@ -2,8 +2,10 @@
 // if the agent is frozen, and stops the command if the agent is gone.
 //
 // Each packet of the socket is one message. From the agent:
-//   run SIGNAL FIRST STOP TERMINATE KILL SCRIPT   the first message: the stop signal; 1 if only the first process gets
-//                                                 it; the stop time; the deadlines; the stop command, or nothing
+//   run RECORD SIGNAL FIRST STOP TERMINATE KILL SCRIPT
+//                                                 the first message: the supervisor's file, or -1; the stop signal; 1 if
+//                                                 only the first process gets it; the stop time; the deadlines; the stop
+//                                                 command, or nothing
 //   until TERMINATE KILL                          new deadlines. A stop that has begun can't be taken back
 //   signal NUMBER                                 for the first process
 //   release                                       exit, and leave the processes alone
@@ -15,7 +17,6 @@
 //   ended CODE STOP_CODE                          no process is left; the exit codes of the command and the stop command
 #include "launcher.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -66,36 +67,22 @@ static _Noreturn void finish(void) {
     _exit(EXIT_SUCCESS);
 }
 
-// Java's own files are inherited too, and so are the sockets of other launchers.
-static void close_inherited(void) {
-    DIR *open = opendir("/proc/self/fd");
-    if (open == NULL) {
-        report("failed the launcher can't read /proc: %s", strerror(errno));
-        finish();
-    }
-    for (struct dirent *entry; (entry = readdir(open)) != NULL;) {
-        int file = atoi(entry->d_name);
-        if (file > STDERR_FILENO && file != agent && file != dirfd(open)) {
-            close(file);
-        }
-    }
-    closedir(open);
-    fcntl(agent, F_SETFD, FD_CLOEXEC);
-}
-
-static void read_first_message(void) {
+// Returns the file of the record.
+static int read_first_message(void) {
     static char message[8192];
+    int record;
     int only_first;
     int length;
     if (recv(agent, message, sizeof message - 1, 0) <= 0
-        || sscanf(message, "run %d %d %" SCNd64 " %" SCNd64 " %" SCNd64 " %n", &run.stop_signal, &only_first, &stop_time,
-                  &run.terminate_at, &run.kill_at, &length)
-               != 5) {
+        || sscanf(message, "run %d %d %d %" SCNd64 " %" SCNd64 " %" SCNd64 " %n", &record, &run.stop_signal, &only_first,
+                  &stop_time, &run.terminate_at, &run.kill_at, &length)
+               != 6) {
         say("the agent is of another release, or --for-agent was given by hand");
         _exit(EXIT_USAGE);
     }
     run.only_first = only_first != 0;
     stop_command.script = message[length] == '\0' ? NULL : message + length;
+    return record;
 }
 
 static void agent_is_gone(void) {
@@ -177,6 +164,7 @@ static int64_t watch_run(void) {
             say("the stop command has failed with code %d: another copy may start while this one runs",
                 stop_command.exit_code);
         }
+        record_count_runs(stop_command.exit_code == 0 ? -1 : 0);
         report("ended %d %d", run.exit_code, stop_command.exit_code);
         finish();
     }
@@ -205,9 +193,12 @@ static int64_t watch_run(void) {
 
 void run_for_agent(int socket, char **command) {
     agent = socket;
-    close_inherited();
     int signals = events_open();
-    read_first_message();
+    if (!record_open(read_first_message()) || !close_inherited(agent)) {
+        report("failed the launcher can't prepare its files: %s", strerror(errno));
+        finish();
+    }
+    fcntl(agent, F_SETFD, FD_CLOEXEC);
     const char *program = processes_find(command[0]);
     if (program == NULL) {
         report("failed %.200s: no such program, or it is not executable", command[0]);
@@ -218,9 +209,11 @@ void run_for_agent(int socket, char **command) {
         report("late");
         finish();
     }
+    record_count_runs(1);
     // in the agent's process group, so that it has the terminal as if the agent were not there
     run_start(&run, program, command, false);
     if (run.pid < 0) {
+        record_count_runs(-1);
         report("failed %s", strerror(errno));
         finish();
     }

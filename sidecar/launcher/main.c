@@ -43,8 +43,12 @@ int main(int count, char **arguments) {
     if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
         run_for_agent(atoi(arguments[2]), arguments + 4);
     }
+    if (count == 3 && strcmp(arguments[1], "--supervise") == 0) {
+        supervise(atoi(arguments[2]));
+    }
     fputs("Usage: gm-launcher --port PORT -- COMMAND      run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
           "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"
+          "       gm-launcher --supervise FD              say goodbye if that agent is killed\n"
           "       gm-launcher --install FILE              copy this program\n",
           stderr);
     return EXIT_USAGE;

@@ -1,6 +1,7 @@
 // The clock, small files and messages.
 #include "launcher.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -71,4 +72,19 @@ void say(const char *format, ...) {
 void fail(const char *what) {
     say("%s: %s", what, strerror(errno));
     _exit(EXIT_FAILURE);
+}
+
+bool close_inherited(int kept) {
+    DIR *open = opendir("/proc/self/fd");
+    if (open == NULL) {
+        return false;
+    }
+    for (struct dirent *entry; (entry = readdir(open)) != NULL;) {
+        int file = atoi(entry->d_name);
+        if (file > STDERR_FILENO && file != kept && file != dirfd(open)) {
+            close(file);
+        }
+    }
+    closedir(open);
+    return true;
 }

@@ -5,6 +5,7 @@ import io.groupmembership.cli.backup.RestoreCommand;
 import io.groupmembership.cli.certs.CertsCommand;
 import io.groupmembership.cli.check.CheckCommand;
 import io.groupmembership.cli.dns.DnsCommand;
+import io.groupmembership.cli.groups.DeclareDeadCommand;
 import io.groupmembership.cli.groups.DrainCommand;
 import io.groupmembership.cli.groups.ExplainCommand;
 import io.groupmembership.cli.groups.GroupsCommand;
@@ -112,6 +113,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("drain", () -> new DrainCommand(invocation));
         commands.put("lead", () -> new LeadCommand(invocation));
         commands.put("leave", () -> new LeaveCommand(invocation));
+        commands.put("declare-dead", () -> new DeclareDeadCommand(invocation));
         commands.put("groups", () -> GroupsCommand.commandLine(invocation));
         commands.put("members", () -> new MembersCommand(invocation));
         commands.put("watch", () -> new WatchCommand(invocation));

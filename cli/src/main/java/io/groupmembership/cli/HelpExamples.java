@@ -17,6 +17,7 @@ final class HelpExamples {
             Map.entry("drain", "payments worker-1"),
             Map.entry("lead", "payments worker-2"),
             Map.entry("leave", "payments worker-1"),
+            Map.entry("declare-dead", "payments worker-1"),
             Map.entry("groups", "-n shop"),
             Map.entry("groups delete", "payments"),
             Map.entry("members", "payments -o wide"),

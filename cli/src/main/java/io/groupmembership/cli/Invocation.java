@@ -1,14 +1,18 @@
 package io.groupmembership.cli;
 
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -81,5 +85,16 @@ public record Invocation(
     /** The value of an environment variable; empty if it is unset or blank. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(text -> !text.isBlank());
+    }
+
+    /** Fails unless the user answers yes. */
+    public void confirm(String question) throws IOException {
+        out().flush();
+        err().print(question + " [y/N] ");
+        err().flush();
+        String answer = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8)).readLine();
+        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+            throw new CliFailure(ExitCode.ERROR, "not confirmed: nothing was changed");
+        }
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderService the name of another such Service, whose only endpoint is the group's leader
  * @param shards if absent, the group's shards stay as they are
  * @param preempt whether a member with a higher priority takes the lead back
+ * @param outlastSeconds how long work goes on while all nodes are down. It takes the place of the heartbeat
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -23,7 +24,8 @@ public record GroupSpec(
         @Nullable String service,
         @Nullable String leaderService,
         @Nullable ShardsSpec shards,
-        @Nullable Boolean preempt) {
+        @Nullable Boolean preempt,
+        @Nullable Integer outlastSeconds) {
     public static final GroupSpec EMPTY = new GroupSpec(null, null, null, null, null);
 
     public GroupSpec(
@@ -33,7 +35,7 @@ public record GroupSpec(
             @Nullable String service,
             @Nullable String leaderService,
             @Nullable ShardsSpec shards) {
-        this(clusterRef, heartbeat, maxMembers, service, leaderService, shards, null);
+        this(clusterRef, heartbeat, maxMembers, service, leaderService, shards, null, null);
     }
 
     /** Without shards. */
@@ -47,27 +49,27 @@ public record GroupSpec(
     }
 
     public GroupSpec withShards(@Nullable ShardsSpec value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value, preempt);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value, preempt, outlastSeconds);
     }
 
     public GroupSpec withClusterRef(@Nullable ClusterRef value) {
-        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards, preempt);
+        return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards, preempt, outlastSeconds);
     }
 
     public GroupSpec withHeartbeat(@Nullable Heartbeat value) {
-        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards, preempt);
+        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards, preempt, outlastSeconds);
     }
 
     public GroupSpec withMaxMembers(@Nullable Integer value) {
-        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards, preempt);
+        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards, preempt, outlastSeconds);
     }
 
     public GroupSpec withService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards, preempt);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards, preempt, outlastSeconds);
     }
 
     public GroupSpec withLeaderService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards, preempt);
+        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards, preempt, outlastSeconds);
     }
 
     /** The heartbeat of this group, with missing values from its cluster. */

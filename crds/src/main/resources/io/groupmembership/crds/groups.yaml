@@ -95,6 +95,8 @@ spec:
               x-kubernetes-validations:
                 - rule: "!has(self.service) || !has(self.leaderService) || self.service != self.leaderService"
                   message: service and leaderService must name different Services
+                - rule: "!has(self.outlastSeconds) || !has(self.heartbeat)"
+                  message: outlastSeconds chooses the heartbeat, so set only one of them
               properties:
                 clusterRef:
                   type: object
@@ -132,6 +134,12 @@ spec:
                       description: How many unanswered heartbeats in a row remove a member, 2 to 10.
                       minimum: 2
                       maximum: 10
+                outlastSeconds:
+                  type: integer
+                  format: int32
+                  description: How long work goes on while all nodes are down, 10 to 210. The price is that a lost machine is replaced only after about 1.5 times as long.
+                  minimum: 10
+                  maximum: 210
                 maxMembers:
                   type: integer
                   format: int32

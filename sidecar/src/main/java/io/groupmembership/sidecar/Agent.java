@@ -2,6 +2,7 @@ package io.groupmembership.sidecar;
 
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.command.Launch;
+import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.member.OutputLines;
 import io.groupmembership.sidecar.member.StatusBoard;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Carries out the orders of {@link Commands} on the main thread, until the agent exits. */
-record Agent(StatusBoard board, Launch launch, OutputLines lines, ErrorLines errors) {
+record Agent(StatusBoard board, Launch launch, Optional<Supervisor> supervisor, OutputLines lines, ErrorLines errors) {
     /**
      * Returns the exit code.
      *
@@ -26,12 +27,13 @@ record Agent(StatusBoard board, Launch launch, OutputLines lines, ErrorLines err
                 switch (board.await(agent -> agent.commands().next())) {
                     case Commands.Order.Start start -> start(start);
                     case Commands.Order.Exit exit -> {
+                        supervisor.ifPresent(Supervisor::dismiss);
                         return exit.code();
                     }
                 }
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // the launchers end the commands when the agent exits, and the lease runs out
+            // the launchers end the commands when the agent exits, and the supervisor says goodbye
             errors.say("the agent failed: " + e);
             return ExitCode.REFUSED;
         }
@@ -53,7 +55,7 @@ record Agent(StatusBoard board, Launch launch, OutputLines lines, ErrorLines err
         }
         try {
             Run.Launcher launcher = Child.start(
-                    launch.with(order.variables()),
+                    supervisor.map(one -> one.watching(launch)).orElse(launch).with(order.variables()),
                     order.times(),
                     remark -> board.tell(_ -> run.remark(remark)),
                     status -> board.tell(_ -> run.reported(status)));

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.clock.BootClock;
@@ -16,6 +17,7 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.command.Launch;
+import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.localapi.LocalApi;
@@ -24,19 +26,25 @@ import io.groupmembership.sidecar.member.AddressChoice;
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.member.GroupPath;
 import io.groupmembership.sidecar.member.Heartbeats;
+import io.groupmembership.sidecar.member.LateGoodbyeCall;
 import io.groupmembership.sidecar.member.Membership;
+import io.groupmembership.sidecar.member.PodRecord;
+import io.groupmembership.sidecar.member.PromiseFile;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.Worker;
 import io.groupmembership.sidecar.rules.Check;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
 import io.groupmembership.sidecar.rules.Life;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -96,6 +104,47 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
             }
         }
         return Optional.empty();
+    }
+
+    /** Sets where the agent records its promises. Returns the supervisor, if it has one. */
+    Optional<Supervisor> recordPromises(List<String> arguments) {
+        if (options.isPod() && !options.hasCommand()) {
+            PodRecord record = new PodRecord(options.metadata().get(PodRun.POD_UID) + path().membership(0), errors);
+            Optional<Promised> predecessor = record.ofPredecessor();
+            board.tell(agent -> agent.goodbyes().begin(predecessor, record));
+        }
+        if (!options.hasSupervisor() || !Child.isAlwaysFound()) {
+            return Optional.empty();
+        }
+        try {
+            Supervisor supervisor = Supervisor.start(arguments, PromiseFile.BYTES);
+            PromiseFile file = new PromiseFile(supervisor.record());
+            board.tell(agent -> agent.goodbyes().begin(Optional.empty(), promised -> {
+                try {
+                    file.write(promised);
+                } catch (IOException e) {
+                    supervisor.dismiss();
+                }
+            }));
+            return Optional.of(supervisor);
+        } catch (IOException e) {
+            errors.say("if the agent is killed, the next member waits for its lease: " + ErrorLines.describe(e));
+            return Optional.empty();
+        }
+    }
+
+    /** What the supervisor runs after the agent has been killed. */
+    int sayGoodbye(InputStream record) throws InterruptedException {
+        Optional<String> failure;
+        try {
+            Promised promised = PromiseFile.read(record).orElseThrow(() -> new IOException("it is not for people"));
+            failure = new LateGoodbyeCall(nodes, path()).sendAfter(promised, BootClock.system());
+        } catch (IOException e) {
+            failure = Optional.of(Supervisor.GOODBYE + ": " + ErrorLines.describe(e));
+        }
+        errors.say(failure.orElse("the agent of " + options.memberName()
+                + " was killed. Its commands have ended, so the member is removed"));
+        return failure.isEmpty() ? ExitCode.LEFT : ExitCode.REFUSED;
     }
 
     Launch launch() {

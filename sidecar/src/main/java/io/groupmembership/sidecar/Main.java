@@ -7,6 +7,7 @@ import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.Signals;
+import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.ErrorLines;
@@ -64,9 +65,11 @@ public final class Main {
         for (String warning : Variables.unknown(environment.keySet(), Variables.OF_AGENTS)) {
             errors.say(warning);
         }
+        boolean saysGoodbye = arguments.indexOf(Supervisor.GOODBYE) == 0;
         AgentOptions options;
         try {
-            options = OptionsReader.read(arguments, environment, hostName(environment));
+            options = OptionsReader.read(
+                    arguments.subList(saysGoodbye ? 1 : 0, arguments.size()), environment, hostName(environment));
         } catch (UsageException e) {
             errors.say(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
@@ -84,6 +87,9 @@ public final class Main {
         AgentParts parts = new AgentParts(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
         StatusBoard board = new StatusBoard(options, parts, lines::say, errors, BootClock.system());
         AgentFactory member = new AgentFactory(options, errors, nodes, board);
+        if (saysGoodbye) {
+            return member.sayGoodbye(System.in);
+        }
         if (options.joinsOnceOnly()) {
             return member.joinOnce(out);
         }
@@ -100,7 +106,7 @@ public final class Main {
             checker = member.checker();
             localApi = member.localApi();
             probeApi = member.probeApi();
-            return new Agent(board, member.launch(), lines, errors).run(member::live);
+            return new Agent(board, member.launch(), member.recordPromises(arguments), lines, errors).run(member::live);
         } catch (TlsException e) {
             errors.say("--check-ca: " + ErrorLines.describe(e));
             return ExitCode.USAGE;

@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
             "If the member leads, it keeps the lead until its application has confirmed",
             "that it has stopped, or until its lease ends: 15 s at most by default.",
             "",
+            "A drain lasts for as long as the member's agent runs; with --keep, until --undo.",
+            "",
             "Example: gm drain payments payments-2",
             "         gm drain payments payments-2 --undo"
         })
@@ -53,6 +55,9 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(names = "--undo", description = "Send it work again. It may lead when its turn comes.")
     private boolean undo;
 
+    @Option(names = "--keep", description = "Keep it drained until --undo, also after a restart. It may be absent now.")
+    private boolean keep;
+
     @Option(names = "--wait", description = "Return only when it neither leads nor owns a shard.")
     private boolean waits;
 
@@ -66,13 +71,13 @@ public final class DrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         waits |= waiting.isGiven();
-        if (waits && undo) {
-            throw new CliFailure(ExitCode.USAGE, "--wait can't be combined with --undo");
+        if ((waits || keep) && undo) {
+            throw new CliFailure(ExitCode.USAGE, (keep ? "--keep" : "--wait") + " can't be combined with --undo");
         }
         Request amend = Request.write(
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
-                Json.write(new AmendRequest(!undo, null, null, null)));
+                Json.write(new AmendRequest(!undo, null, null, null, null, keep ? true : null)));
         NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
         byte[] body = named.ask(amend).body();
         if (waits) {
@@ -83,7 +88,12 @@ public final class DrainCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         AmendResponse amended = Json.read(body, AmendResponse.class);
-        if (undo) {
+        if (amended.incarnation() == 0) {
+            invocation
+                    .out()
+                    .println(member + " is not in " + named + " now. When it joins, it "
+                            + (undo ? "gets work again" : "is drained"));
+        } else if (undo) {
             invocation.out().println(member + " gets work again");
         } else if (waits) {
             invocation.out().println(member + " is drained: it neither leads nor owns a shard");

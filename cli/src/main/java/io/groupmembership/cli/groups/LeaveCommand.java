@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "A member with an agent can rely on its membership until its lease ends. So it is",
             "revoked first, and removed when its lease expires. If its agent is still running, it",
-            "joins again, as a new member that is not drained: to prevent that, stop the agent."
+            "joins again, as a new member: to prevent that, stop the agent."
         })
 public final class LeaveCommand implements Callable<Integer> {
     private static final int REVOKED = 202;

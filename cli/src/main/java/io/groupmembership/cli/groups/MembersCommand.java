@@ -71,8 +71,13 @@ public final class MembersCommand implements Callable<Integer> {
                         + (selector.isGiven()
                                 ? Count.of(count, "matching member")
                                 : Count.of(count, "member") + leader(view)));
-        Set<Long> silent = new NamedGroup(client, namespace.namespace(), group)
-                .silent().stream().map(SilentMembers.Silent::incarnation).collect(Collectors.toSet());
+        NamedGroup named = new NamedGroup(client, namespace.namespace(), group);
+        List<String> kept = named.keptDrains();
+        if (!kept.isEmpty()) {
+            invocation.err().println("drained until gm drain --undo: " + String.join(", ", kept));
+        }
+        Set<Long> silent =
+                named.silent().stream().map(SilentMembers.Silent::incarnation).collect(Collectors.toSet());
         List<String> columns = new ArrayList<>(List.of("MEMBER", "ADDRESS", "INCARNATION", "MONITOR", "STATE"));
         if (output.isWide()) {
             columns.addAll(List.of("LEASE", "METADATA"));

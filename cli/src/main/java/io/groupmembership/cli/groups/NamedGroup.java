@@ -8,6 +8,7 @@ import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.KeptDrains;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.SilentMembers;
 import io.groupmembership.protocol.api.View;
@@ -84,6 +85,14 @@ record NamedGroup(ApiClient client, String namespace, String name) {
             require();
         }
         return Refusal.orAnswer(answer);
+    }
+
+    /** The ids that join drained; none if that is unknown. */
+    List<String> keptDrains() {
+        return aside(Request.get(ApiPath.group(namespace, name) + "/drains"))
+                .filter(answer -> answer.status() == 200)
+                .map(answer -> Json.read(answer.body(), KeptDrains.class).memberIds())
+                .orElse(List.of());
     }
 
     /** The members that are missing heartbeats; none if that is unknown. */

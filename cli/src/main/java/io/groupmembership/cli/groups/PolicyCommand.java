@@ -1,5 +1,6 @@
 package io.groupmembership.cli.groups;
 
+import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
@@ -15,6 +16,7 @@ import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Policy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -69,12 +71,27 @@ public final class PolicyCommand implements Callable<Integer> {
             description = "Whether a member with a higher priority takes the lead back, after 30 s.")
     private @Nullable Boolean preempt;
 
+    @Option(
+            names = "--outlast",
+            paramLabel = "TIME",
+            converter = DurationText.class,
+            description =
+                    "Keep working while all nodes are down for this long, 10s to 7m. It chooses the interval and the misses, and a lost machine is replaced later.")
+    private @Nullable Duration outlast;
+
+    @Option(names = "--no-outlast", description = "Go back to the default interval and misses.")
+    private boolean endsOutlast;
+
     public PolicyCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() {
+        if (outlast != null && (interval != null || misses.isPresent() || endsOutlast)) {
+            throw new CliFailure(
+                    ExitCode.USAGE, "--outlast can't be combined with --interval, --misses or --no-outlast");
+        }
         ApiClient client = servers.client(invocation);
         String path = ApiPath.policy(namespace.namespace(), group);
         byte[] body = Refusal.orAnswer(client.send(Request.get(path))).body();
@@ -84,7 +101,9 @@ public final class PolicyCommand implements Callable<Integer> {
                 || misses.isPresent()
                 || maxMembers.isPresent()
                 || seats.isPresent()
-                || preempt != null;
+                || preempt != null
+                || outlast != null
+                || endsOutlast;
         if (changes) {
             Policy changed = changed(Json.read(body, Policy.class));
             byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
@@ -113,19 +132,38 @@ public final class PolicyCommand implements Callable<Integer> {
             if (Boolean.TRUE.equals(policy.preempt())) {
                 invocation.out().println("a member with a higher priority takes the lead back");
             }
+            price(policy).forEach(invocation.out()::println);
         }
         return ExitCode.OK;
     }
 
+    private static List<String> price(Policy policy) {
+        Long outlastMillis = policy.outlastMillis();
+        if (outlastMillis == null) {
+            return List.of();
+        }
+        String lease = Objects.requireNonNull(policy.intervalMillis()) * Objects.requireNonNull(policy.misses()) / 1_000
+                + " s";
+        return List.of(
+                "work goes on while all nodes are down for up to " + outlastMillis / 1_000 + " s",
+                "the price: a lost machine is replaced after about " + lease + ", unless you run gm declare-dead,",
+                "and after a restore, all groups wait for " + lease);
+    }
+
     private Policy changed(Policy now) {
+        boolean setsLease = interval != null || misses.isPresent() || endsOutlast;
+        Long kept = setsLease ? null : now.outlastMillis();
+        // the values that an outlast time has chosen go with it
+        Policy before = outlast != null || now.outlastMillis() != null ? new Policy(null, null, null) : now;
         return new Policy(
-                interval == null ? now.intervalMillis() : Long.valueOf(interval.toMillis()),
-                misses.isPresent() ? misses.get() : now.misses(),
+                interval == null ? before.intervalMillis() : Long.valueOf(interval.toMillis()),
+                misses.isPresent() ? misses.get() : before.misses(),
                 maxMembers.isPresent() ? maxMembers.get() : now.maxMembers(),
                 seats.orElse(null),
                 null,
                 // never false, because older nodes refuse the field
-                Boolean.TRUE.equals(preempt == null ? now.preempt() : preempt) ? true : null);
+                Boolean.TRUE.equals(preempt == null ? now.preempt() : preempt) ? true : null,
+                outlast == null ? kept : Long.valueOf(outlast.toMillis()));
     }
 
     private static String shown(@Nullable Integer number) {

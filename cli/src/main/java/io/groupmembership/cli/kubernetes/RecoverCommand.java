@@ -12,16 +12,12 @@ import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -233,12 +229,6 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void confirm(String what) throws IOException {
-        invocation.out().flush();
-        invocation.err().print("Recover " + what + "? Data that it lacks is lost for good. [y/N] ");
-        invocation.err().flush();
-        String answer = new BufferedReader(new InputStreamReader(invocation.in(), StandardCharsets.UTF_8)).readLine();
-        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
-            throw new CliFailure(ExitCode.ERROR, "not confirmed: nothing was changed");
-        }
+        invocation.confirm("Recover " + what + "? Data that it lacks is lost for good.");
     }
 }

@@ -16,5 +16,8 @@ public final class JoinHeaders {
     /** In a request, with the value {@code true}: the member's command runs only while it leads. */
     public static final String WHILE_LEADER = "Gm-While-Leader";
 
+    /** In a request, with the value {@code true}: the agent's last membership was drained, so this one is too. */
+    public static final String DRAINED = "Gm-Drained";
+
     private JoinHeaders() {}
 }

@@ -1,8 +1,8 @@
 package io.groupmembership.protocol;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A number in a member's metadata. Of the members that can lead, the one with the largest is next. */
 public final class LeadPriority {
@@ -22,8 +22,7 @@ public final class LeadPriority {
     }
 
     /** 0 if there is none. An older node may have accepted an invalid one, which counts as none. */
-    public static int of(Map<String, String> metadata) {
-        String text = metadata.get(KEY);
+    public static int of(@Nullable String text) {
         return text == null || problem(text).isPresent() ? 0 : Integer.parseInt(text);
     }
 }

@@ -203,7 +203,11 @@ public sealed interface Command {
      * @param incarnation empty means the member that has the id now
      */
     record Amend(GroupKey group, String memberId, OptionalLong incarnation, List<Amendment> amendments)
-            implements Command {}
+            implements Command {
+        public boolean keepsDrain() {
+            return amendments.contains(new Amendment.KeepsDrain());
+        }
+    }
 
     /**
      * Makes a member next in line for the lead.
@@ -238,6 +242,9 @@ public sealed interface Command {
 
         /** Changes nothing, but needs {@link FormatLevel#KEEPING}: only then do a kept member's changes outlast it. */
         record Lasting() implements Amendment {}
+
+        /** Every later member with its id joins drained, until a drain is undone. The member may be absent. */
+        record KeepsDrain() implements Amendment {}
     }
 
     /**

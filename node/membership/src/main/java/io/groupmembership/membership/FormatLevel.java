@@ -29,7 +29,7 @@ public enum FormatLevel {
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
      * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and
-     * which shards fail. The lead can be moved.
+     * which shards fail. The lead can be moved, drains can last, and groups can outlast outages.
      */
     SEAT_MOVES(8, 9);
 
@@ -50,10 +50,13 @@ public enum FormatLevel {
     /** The lowest level whose nodes can read this command. */
     public static FormatLevel of(Command command) {
         return switch (command) {
+            case Command.Amend amend when amend.keepsDrain() -> SEAT_MOVES;
             case Command.Amend amend when has(amend, Command.Amendment.Lasting.class) -> KEEPING;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? TOKENS : AMENDMENTS;
             case Command.Join join
-            when join.joiners().stream().anyMatch(joiner -> joiner.spec().runsWhileLeader()) -> SEAT_MOVES;
+            when join.joiners().stream()
+                    .anyMatch(joiner ->
+                            joiner.spec().runsWhileLeader() || joiner.spec().joinsDrained()) -> SEAT_MOVES;
             case Command.Join join
             when join.joiners().stream()
                     .anyMatch(
@@ -62,7 +65,8 @@ public enum FormatLevel {
             case Command.Join join ->
                 join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
             case Command.IfLeader _ -> CONDITIONS;
-            case Command.PutPolicy put when put.policy().preempts() -> SEAT_MOVES;
+            case Command.PutPolicy put
+            when put.policy().preempts() || put.policy().outlasts() -> SEAT_MOVES;
             case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
             case Command.Condemn _ -> SEATS;
             case Command.MoveSeats _, Command.MoveLead _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;

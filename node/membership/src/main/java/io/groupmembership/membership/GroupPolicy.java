@@ -2,6 +2,7 @@ package io.groupmembership.membership;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.lease.Drift;
 
 /**
  * How a group's members are monitored, and how large it may grow.
@@ -11,11 +12,15 @@ import io.groupmembership.protocol.Limits;
  * @param maxMembers how many members the group may have, 1 to a million
  * @param seats chosen by the node that accepts the policy, because the choice depends on its settings
  * @param preempts whether a member with a higher priority takes the lead back
+ * @param outlastMillis how long work goes on while all nodes are down; 0 unless the policy was chosen by that time
  */
-public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats, boolean preempts) {
+public record GroupPolicy(
+        long intervalMillis, int misses, int maxMembers, Seats seats, boolean preempts, long outlastMillis) {
     public static final long MIN_INTERVAL_MILLIS = 100;
     public static final long MAX_INTERVAL_MILLIS = 60_000;
     public static final int MAX_MISSES = 10;
+    public static final long MIN_OUTLAST_MILLIS = 10_000;
+    public static final long MAX_OUTLAST_MILLIS = 420_000;
     public static final GroupPolicy DEFAULT = new GroupPolicy(5_000, 3, Limits.DEFAULT_MAX_MEMBERS);
 
     /** The most heartbeats a second for all members with three seats in a cluster. */
@@ -28,6 +33,9 @@ public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats
     private static final int SLOW_MISSES = 7;
 
     private static final long SLOW_INTERVAL_MILLIS = 1_000;
+
+    /** A command with the default stop time is stopped this long before its lease ends, in a pod with a CPU limit. */
+    private static final long STOP_MILLIS = 3_700;
 
     /** How many monitors a member gets if its agent can count three. The order is part of the formats. */
     public enum Seats {
@@ -43,15 +51,35 @@ public record GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats
     }
 
     public GroupPolicy(long intervalMillis, int misses, int maxMembers, Seats seats) {
-        this(intervalMillis, misses, maxMembers, seats, false);
+        this(intervalMillis, misses, maxMembers, seats, false, 0);
+    }
+
+    /**
+     * The shortest lease with which commands run on for this long. An outage may begin an interval after the last
+     * heartbeat, and the first ping after it may get lost. The interval is the default one, or the next longer one that
+     * works.
+     */
+    public static GroupPolicy outlasting(long millis, int maxMembers) {
+        for (long interval = DEFAULT.intervalMillis; interval <= MAX_INTERVAL_MILLIS; interval += 1_000) {
+            long misses = Math.ceilDiv(Drift.BOUND.waited(millis + interval + interval / 5 + STOP_MILLIS), interval);
+            if (misses <= MAX_MISSES) {
+                return new GroupPolicy(interval, (int) misses, maxMembers, Seats.ONE, false, millis);
+            }
+        }
+        throw new IllegalArgumentException("no lease outlasts " + millis + " ms");
+    }
+
+    /** If so, agents keep their promises short, so that only a silent member costs the long lease. */
+    public boolean outlasts() {
+        return outlastMillis > 0;
     }
 
     public GroupPolicy with(Seats otherSeats) {
-        return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats, preempts);
+        return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats, preempts, outlastMillis);
     }
 
     public GroupPolicy preempting(boolean does) {
-        return new GroupPolicy(intervalMillis, misses, maxMembers, seats, does);
+        return new GroupPolicy(intervalMillis, misses, maxMembers, seats, does, outlastMillis);
     }
 
     /** Whether this member gets three seats, if there is room. */

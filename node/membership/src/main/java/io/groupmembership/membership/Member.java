@@ -188,7 +188,7 @@ public record Member(
     }
 
     public int priority() {
-        return LeadPriority.of(spec.metadata());
+        return LeadPriority.of(spec.metadata(LeadPriority.KEY).orElse(null));
     }
 
     /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */

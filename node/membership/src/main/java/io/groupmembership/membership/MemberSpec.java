@@ -23,7 +23,7 @@ import java.util.UUID;
  *
  * <pre>
  * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby,
- * 8 for a pod without an agent, 16 if its command runs only while it leads;
+ * 8 for a pod without an agent, 16 if its command runs only while it leads, 32 if it joins drained;
  * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
  * </pre>
  *
@@ -41,6 +41,7 @@ public final class MemberSpec {
     private static final int STANDS_BY = 4;
     private static final int POD_WITHOUT_AGENT = 8;
     private static final int WHILE_LEADER = 16;
+    private static final int JOINS_DRAINED = 32;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] packed;
@@ -113,6 +114,15 @@ public final class MemberSpec {
         return (packed[1] & WHILE_LEADER) != 0;
     }
 
+    /** The same member, but it joins drained. Needs format level 8. */
+    public MemberSpec joiningDrained() {
+        return withFlags(JOINS_DRAINED);
+    }
+
+    public boolean joinsDrained() {
+        return (packed[1] & JOINS_DRAINED) != 0;
+    }
+
     private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
         changed[1] |= (byte) flags;
@@ -151,7 +161,13 @@ public final class MemberSpec {
                 throw new CorruptDataException("unknown heartbeat mode");
             }
             int flags = in.getByte();
-            if (flags > (HAS_INSTANCE | LEADS_WHEN_READY | STANDS_BY | POD_WITHOUT_AGENT | WHILE_LEADER)) {
+            if (flags
+                    > (HAS_INSTANCE
+                            | LEADS_WHEN_READY
+                            | STANDS_BY
+                            | POD_WITHOUT_AGENT
+                            | WHILE_LEADER
+                            | JOINS_DRAINED)) {
                 throw new CorruptDataException("unknown flags: " + flags);
             }
             if ((flags & HAS_INSTANCE) != 0) {
@@ -235,6 +251,18 @@ public final class MemberSpec {
 
     public Map<String, String> metadata() {
         return readMetadata(metadataReader());
+    }
+
+    /** One value, without unpacking the others. */
+    public Optional<String> metadata(String key) {
+        WireReader in = metadataReader();
+        for (int left = in.getSize(Limits.METADATA_BYTES); left > 0; left--) {
+            if (in.getString(MAX_BYTES).equals(key)) {
+                return Optional.of(in.getString(MAX_BYTES));
+            }
+            in.skipBytes(MAX_BYTES);
+        }
+        return Optional.empty();
     }
 
     private WireReader metadataReader() {

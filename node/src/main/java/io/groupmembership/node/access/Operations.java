@@ -47,6 +47,7 @@ public final class Operations {
             Operation.of("DELETE", GROUP, "delete", "groups", "group"),
             Operation.of("GET", GROUP + "/prometheus", "get", "groups", "group"),
             Operation.of("GET", GROUP + "/silent", "get", "groups", "group"),
+            Operation.of("GET", GROUP + "/drains", "get", "groups", "group"),
             Operation.of("GET", GROUP + "/policy", "get", "policies", "group"),
             Operation.of("PUT", GROUP + "/policy", "update", "policies", "group"),
             Operation.of("GET", GROUP + "/shards", "get", "groups", "group"),

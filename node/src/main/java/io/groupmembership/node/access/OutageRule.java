@@ -30,6 +30,7 @@ public final class OutageRule {
     /** Whether a change only takes work away. The lead must name its token, or a repetition could end a later term. */
     public static boolean onlyGivesUp(AmendRequest change) {
         return change.metadata() == null
+                && change.keep() == null
                 && !Boolean.FALSE.equals(change.drained())
                 && !Boolean.TRUE.equals(change.ready())
                 && (change.lead() == null || (!change.lead() && change.token() != null));

@@ -20,14 +20,16 @@ sealed interface PolicyDecision {
     static Policy wanted(GroupSpec group, GroupMembershipClusterSpec cluster) {
         Heartbeat heartbeat = group.heartbeatIn(cluster);
         Integer maxMembers = group.maxMembers();
+        Integer outlastSeconds = group.outlastSeconds();
         return new Policy(
-                heartbeat.intervalMillisOrDefault(),
-                heartbeat.missesOrDefault(),
+                outlastSeconds == null ? heartbeat.intervalMillisOrDefault() : null,
+                outlastSeconds == null ? heartbeat.missesOrDefault() : null,
                 maxMembers == null ? Limits.DEFAULT_MAX_MEMBERS : maxMembers,
                 null,
                 null,
                 // never false, because older nodes refuse the field
-                Boolean.TRUE.equals(group.preempt()) ? true : null);
+                Boolean.TRUE.equals(group.preempt()) ? true : null,
+                outlastSeconds == null ? null : outlastSeconds * 1_000L);
     }
 
     /** Whether it is the policy that the nodes give a group that has none. */
@@ -37,8 +39,11 @@ sealed interface PolicyDecision {
 
     /** @param current as reported by a node; absent fields have their defaults */
     static PolicyDecision of(Policy wanted, Policy current) {
-        boolean same = Objects.equals(wanted.intervalMillis(), current.intervalMillis())
-                && Objects.equals(wanted.misses(), current.misses())
+        boolean sameLease = wanted.outlastMillis() != null
+                || (Objects.equals(wanted.intervalMillis(), current.intervalMillis())
+                        && Objects.equals(wanted.misses(), current.misses()));
+        boolean same = sameLease
+                && Objects.equals(wanted.outlastMillis(), current.outlastMillis())
                 && Objects.equals(wanted.maxMembers(), current.maxMembers())
                 && Objects.equals(wanted.preempt(), current.preempt());
         return same ? new InForce() : new Put(wanted);

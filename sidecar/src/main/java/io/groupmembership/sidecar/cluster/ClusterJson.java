@@ -94,7 +94,8 @@ public final class ClusterJson {
     private static JoinResponse.Lease lease(JsonFields fields, String prefix) throws IOException {
         return new JoinResponse.Lease(
                 fields.number(prefix + "intervalMillis").orElse(0L),
-                fields.number(prefix + "misses").orElse(0L).intValue());
+                fields.number(prefix + "misses").orElse(0L).intValue(),
+                fields.isTrue(prefix + "outlasts") ? true : null);
     }
 
     private static void writeString(JsonGenerator json, String name, @Nullable String value) throws IOException {

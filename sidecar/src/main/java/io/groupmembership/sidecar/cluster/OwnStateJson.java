@@ -21,6 +21,9 @@ public final class OwnStateJson {
         long leadOrder = 0;
         boolean yields = false;
         boolean boundToRun = false;
+        boolean outlasts = false;
+        boolean revoked = false;
+        Boolean wasDrained = null;
         ShardList shards = null;
         try (JsonParser json = ClusterJson.parser(data)) {
             ClusterJson.expect(json.nextToken() == JsonToken.START_OBJECT);
@@ -35,12 +38,28 @@ public final class OwnStateJson {
                     case "leadOrder" -> leadOrder = ClusterJson.number(json);
                     case "yields" -> yields = json.getBooleanValue();
                     case "boundToRun" -> boundToRun = json.getBooleanValue();
+                    case "outlasts" -> outlasts = json.getBooleanValue();
+                    case "revoked" -> revoked = json.getBooleanValue();
+                    case "wasDrained" -> wasDrained = json.getBooleanValue();
                     case "shards" -> shards = ShardJson.list(json);
                     default -> json.skipChildren();
                 }
             }
         }
         ClusterJson.expect(view >= 0);
-        return new OwnState(view, incarnation, reason, leads, drained, ready, leadOrder, yields, boundToRun, shards);
+        return new OwnState(
+                view,
+                incarnation,
+                reason,
+                leads,
+                drained,
+                ready,
+                leadOrder,
+                yields,
+                boundToRun,
+                outlasts,
+                revoked,
+                wasDrained,
+                shards);
     }
 }

@@ -41,6 +41,14 @@ final class Environment {
         return entries;
     }
 
+    /** Those of the agent itself, as NAME=value. */
+    static List<byte[]> unchanged() {
+        return given().stream()
+                .filter(entry -> !entry.isEmpty())
+                .map(entry -> entry.getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
     /** Undoes the changes of the script. */
     static void restore(Map<String, String> variables) {
         for (String name : List.copyOf(variables.keySet())) {

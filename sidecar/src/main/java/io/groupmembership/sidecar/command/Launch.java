@@ -11,10 +11,15 @@ import java.util.Set;
  * How to start and stop a command.
  *
  * @param environment variables in addition to those of the agent
+ * @param record the descriptor of the {@link Supervisor}'s file; -1 if none waits for it
  */
-public record Launch(List<String> command, Map<String, String> environment, StopMethod stop) {
+public record Launch(List<String> command, Map<String, String> environment, StopMethod stop, int record) {
     private static final Set<String> CONTAINER_CLIENTS = Set.of("docker", "docker-compose", "podman", "nerdctl");
     private static final Set<String> STARTS = Set.of("run", "start", "exec", "up");
+
+    public Launch(List<String> command, Map<String, String> environment, StopMethod stop) {
+        this(command, environment, stop, -1);
+    }
 
     /** Whether the command only asks an engine to run a container, and nothing else ends that. */
     public boolean leavesAContainer() {
@@ -28,6 +33,6 @@ public record Launch(List<String> command, Map<String, String> environment, Stop
     public Launch with(Map<String, String> variables) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(variables);
-        return new Launch(command, all, stop);
+        return new Launch(command, all, stop, record);
     }
 }

@@ -34,7 +34,8 @@ final class Launched implements Run.Launcher {
         startFollower(hasStarted);
         try {
             link = new LauncherLink(launch.command(), launch.environment());
-            link.send("run " + method.signal().number() + (method.onlyFirst() ? " 1 " : " 0 ") + times.stopNanos() + " "
+            link.send("run " + launch.record() + " " + method.signal().number() + (method.onlyFirst() ? " 1 " : " 0 ")
+                    + times.stopNanos() + " "
                     + times.terminateAtNanos() + " " + times.killAtNanos() + " "
                     + method.command().orElse(""));
             Optional<String> answer = link.receive();

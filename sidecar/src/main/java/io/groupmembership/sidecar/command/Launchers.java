@@ -60,10 +60,19 @@ final class Launchers {
     }
 
     /** Returns the pid. The launcher inherits the socket, which this closes. */
-    static synchronized long start(int socket, List<String> command, Map<String, String> environment)
-            throws IOException {
-        List<byte[]> arguments = Stream.concat(
-                        Stream.of("gm-launcher", "--for-agent", Integer.toString(socket), "--"), command.stream())
+    static long start(int socket, List<String> command, Map<String, String> environment) throws IOException {
+        try {
+            return spawn(
+                    Stream.concat(Stream.of("--for-agent", Integer.toString(socket), "--"), command.stream())
+                            .toList(),
+                    Environment.with(environment));
+        } finally {
+            Libc.call("close", socket);
+        }
+    }
+
+    static synchronized long spawn(List<String> words, List<byte[]> environment) throws IOException {
+        List<byte[]> arguments = Stream.concat(Stream.of("gm-launcher"), words.stream())
                 .map(argument -> argument.getBytes(Environment.ENCODING))
                 .toList();
         try (Arena arena = Arena.ofConfined()) {
@@ -77,18 +86,16 @@ final class Launchers {
                     0,
                     0,
                     Libc.strings(arena, arguments),
-                    Libc.strings(arena, Environment.with(environment)));
+                    Libc.strings(arena, environment));
             if (error != 0) {
                 throw new IOException("its launcher " + program + " does not start, error number " + error);
             }
             KNOWN.add((long) pid.get(JAVA_INT, 0));
             return pid.get(JAVA_INT, 0);
-        } finally {
-            Libc.call("close", socket);
         }
     }
 
-    /** Call this once a launcher has closed its socket. */
+    /** Call this once a launcher has closed its socket, or has nothing to look after. */
     static void collect(long launcher) {
         Libc.call("kill", launcher, SIGKILL);
         Libc.call("waitpid", launcher, 0, 0);

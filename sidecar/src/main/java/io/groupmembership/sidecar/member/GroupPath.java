@@ -34,6 +34,11 @@ public record GroupPath(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
     }
 
+    /** An older node takes it for a withdrawal, which removes the member too. */
+    String lateGoodbye(UUID instance) {
+        return view() + "/members/" + memberId + "?instance=" + instance + "&fenced=true";
+    }
+
     String shards(long incarnation) {
         return view() + "/members/" + memberId + "/shards?incarnation=" + incarnation;
     }

@@ -64,6 +64,9 @@ final class JoinCalls {
         if (board.settings().whileLeader().isPresent()) {
             request = request.with(JoinHeaders.WHILE_LEADER, "true");
         }
+        if (join.drained()) {
+            request = request.with(JoinHeaders.DRAINED, "true");
+        }
         if (!join.repeats()) {
             request = request.with(JoinHeaders.REACHABLE_BY, JoinHeaders.ALL_NODES);
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Sends the requests that the {@link Candidacy} calls for. */
+/** Sends the requests that let the next member lead: those of the {@link Candidacy}, and late goodbyes. */
 final class LeadCalls {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
     /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
@@ -30,8 +30,20 @@ final class LeadCalls {
     }
 
     void sendNext() throws InterruptedException {
-        Repeated.Request<Step> request =
-                board.await(agent -> agent.life().lead().next());
+        board.await(agent -> agent.life()
+                        .lead()
+                        .next()
+                        .<Runnable>map(request -> () -> send(request))
+                        .or(() -> agent.goodbyes().next().map(instance -> () -> sayGoodbye(instance))))
+                .run();
+    }
+
+    private void sayGoodbye(UUID instance) {
+        Optional<String> failure = new LateGoodbyeCall(nodes, path).send(instance);
+        board.tell(agent -> agent.goodbyes().answered(failure));
+    }
+
+    private void send(Repeated.Request<Step> request) {
         Optional<String> failure = send(nodes.current(), path.membership(request.incarnation()), request.content());
         board.tell(agent -> agent.life().lead().answered(failure));
     }

@@ -13,13 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param metadata replaces all of its metadata
  * @param token only with {@code lead} false: the token that the member gives up. If it has another one by now, it
  *     keeps that one
+ * @param keep only with {@code drained} true: every member with this id joins drained, until a drain is undone
  */
 public record AmendRequest(
         @Nullable Boolean drained,
         @Nullable Boolean ready,
         @Nullable Boolean lead,
         @Nullable Map<String, @Nullable String> metadata,
-        @Nullable Long token) {
+        @Nullable Long token,
+        @Nullable Boolean keep) {
+    public AmendRequest(
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Boolean lead,
+            @Nullable Map<String, @Nullable String> metadata,
+            @Nullable Long token) {
+        this(drained, ready, lead, metadata, token, null);
+    }
+
     /** Without a token. */
     public AmendRequest(
             @Nullable Boolean drained,

@@ -8,8 +8,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param by who reports it, as shown in the record of the removal
  * @param members at most 1,000
+ * @param byPerson true if a person says so. The request is then refused unless all of them are missing heartbeats
  */
-public record EvidenceRequest(@Nullable String by, @Nullable List<@Nullable Ended> members) {
+public record EvidenceRequest(
+        @Nullable String by,
+        @Nullable List<@Nullable Ended> members,
+        @Nullable Boolean byPerson) {
+    public EvidenceRequest(@Nullable String by, @Nullable List<@Nullable Ended> members) {
+        this(by, members, null);
+    }
+
     /**
      * A member whose process has ended, as its kubelet reported.
      *

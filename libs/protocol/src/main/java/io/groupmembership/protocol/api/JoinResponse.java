@@ -18,8 +18,17 @@ public record JoinResponse(
         String monitor,
         Lease lease,
         Heartbeat heartbeat) {
-    /** The interval of the monitor's heartbeats, and how many consecutive misses remove the member. */
-    public record Lease(long intervalMillis, int misses) {}
+    /**
+     * The interval of the monitor's heartbeats, and how many consecutive misses remove the member.
+     *
+     * @param outlasts true if the lease is long in order to outlast outages of the nodes; otherwise absent
+     */
+    public record Lease(
+            long intervalMillis, int misses, @Nullable Boolean outlasts) {
+        public Lease(long intervalMillis, int misses) {
+            this(intervalMillis, misses, null);
+        }
+    }
 
     /**
      * The heartbeat settings of the member.

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     absent for one
  * @param warning in an answer: why members have one seat, although the policy needs three
  * @param preempt whether a member with a higher priority takes the lead back. In an answer it is true, or absent
+ * @param outlastMillis how long work goes on while all nodes are down. The interval and the misses follow from it
  */
 public record Policy(
         @Nullable Long intervalMillis,
@@ -17,14 +18,15 @@ public record Policy(
         @Nullable Integer maxMembers,
         @Nullable Integer seats,
         @Nullable String warning,
-        @Nullable Boolean preempt) {
+        @Nullable Boolean preempt,
+        @Nullable Long outlastMillis) {
     public Policy(
             @Nullable Long intervalMillis,
             @Nullable Integer misses,
             @Nullable Integer maxMembers,
             @Nullable Integer seats,
             @Nullable String warning) {
-        this(intervalMillis, misses, maxMembers, seats, warning, null);
+        this(intervalMillis, misses, maxMembers, seats, warning, null, null);
     }
 
     public Policy(@Nullable Long intervalMillis, @Nullable Integer misses, @Nullable Integer maxMembers) {

@@ -43,6 +43,14 @@ public final class RemovalReason {
     }
 
     private static String crashed(Removal removal) {
+        for (Removal.Probe probe : removal.probes()) {
+            if (probe.path().equals("agent")) {
+                return "its agent was killed, and nothing relied on its lease any more";
+            }
+            if (probe.path().equals("person")) {
+                return probe.by() + " declared it dead";
+            }
+        }
         if (removal.probes().stream().anyMatch(probe -> probe.path().equals("kubelet"))) {
             return "its containers had ended";
         }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param leadOrder the member with the lowest order leads; 0 if it can't lead
  * @param yields whether it was asked to hand the lead over
  * @param boundToRun whether the nodes have bound it to a run of its pod's application
+ * @param outlasts whether its group outlasts outages of the nodes, so that promises must be short
+ * @param revoked whether it is on its way out of such a group
+ * @param wasDrained whether it was drained when it left; null if it has not, or if that is no longer on record
  * @param shards with the position of this state; null unless it is a member
  */
 public record OwnState(
@@ -23,6 +26,9 @@ public record OwnState(
         long leadOrder,
         boolean yields,
         boolean boundToRun,
+        boolean outlasts,
+        boolean revoked,
+        @Nullable Boolean wasDrained,
         @Nullable ShardList shards) {
     /** The type of the event. */
     public static final String EVENT = "member";
@@ -34,7 +40,8 @@ public record OwnState(
     public static final long SILENCE_LIMIT_NANOS = 12_000_000_000L;
 
     /** For an incarnation that is not in the view. */
-    public static OwnState absent(long view, long successor, @Nullable String reason) {
-        return new OwnState(view, successor, reason, false, false, false, 0, false, false, null);
+    public static OwnState absent(long view, long successor, @Nullable String reason, @Nullable Boolean wasDrained) {
+        return new OwnState(
+                view, successor, reason, false, false, false, 0, false, false, false, false, wasDrained, null);
     }
 }

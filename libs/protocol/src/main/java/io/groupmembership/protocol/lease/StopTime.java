@@ -49,7 +49,12 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
      * node's death does not need.
      */
     public StopTime withWideMargin() {
-        long spareNanos = Math.max(0, Math.min(safeNanos() - nanos, MOST_SPARE_NANOS));
+        return withWideMargin(MOST_SPARE_NANOS);
+    }
+
+    /** The same, but it grows by this much at most. */
+    public StopTime withWideMargin(long mostNanos) {
+        long spareNanos = Math.max(0, Math.min(safeNanos() - nanos, mostNanos));
         return new StopTime(nanos, marginNanos + spareNanos, roomNanos - spareNanos, fit);
     }
 

@@ -48,7 +48,7 @@ public final class EntryCodec {
     private static final int FIGURE_BYTES = 4 * Evidence.MAX_TEXT;
     private static final int HASH_KEY_DIGITS = 32;
 
-    /** A policy has the number of one of these, plus their count if it preempts. */
+    /** A policy has the number of one of these, plus their count if it preempts, and twice that if it outlasts. */
     private static final GroupPolicy.Seats[] SEATS = GroupPolicy.Seats.values();
 
     private EntryCodec() {}
@@ -146,7 +146,7 @@ public final class EntryCodec {
                 targets.forEach(target -> write(out, target));
             }
             case Command.PutPolicy(GroupKey group, GroupPolicy policy) -> {
-                boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE || policy.preempts();
+                boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE || policy.preempts() || policy.outlasts();
                 write(out.putByte(withSeats ? 20 : 4), group);
                 write(out, policy, withSeats);
             }
@@ -274,6 +274,7 @@ public final class EntryCodec {
             case Command.Amendment.Leads(boolean willing) -> out.putByte(2).putBoolean(willing);
             case Command.Amendment.GivesUp(long token) -> out.putByte(4).putLong(token);
             case Command.Amendment.Lasting() -> out.putByte(5);
+            case Command.Amendment.KeepsDrain() -> out.putByte(6);
             case Command.Amendment.Described(Map<String, String> metadata) -> {
                 out.putByte(3).putSize(metadata.size(), Limits.METADATA_BYTES);
                 new TreeMap<>(metadata)
@@ -292,6 +293,7 @@ public final class EntryCodec {
             case 3 -> new Command.Amendment.Described(MemberSpec.readMetadata(in));
             case 4 -> new Command.Amendment.GivesUp(in.getLong());
             case 5 -> new Command.Amendment.Lasting();
+            case 6 -> new Command.Amendment.KeepsDrain();
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
     }
@@ -470,7 +472,11 @@ public final class EntryCodec {
                 .putSize(policy.misses(), GroupPolicy.MAX_MISSES)
                 .putSize(policy.maxMembers(), Limits.MAX_MEMBERS);
         if (withSeats) {
-            out.putByte(policy.seats().ordinal() + (policy.preempts() ? SEATS.length : 0));
+            out.putByte(policy.seats().ordinal()
+                    + SEATS.length * ((policy.preempts() ? 1 : 0) + (policy.outlasts() ? 2 : 0)));
+        }
+        if (policy.outlasts()) {
+            out.putSize((int) policy.outlastMillis(), (int) GroupPolicy.MAX_OUTLAST_MILLIS);
         }
     }
 
@@ -479,10 +485,17 @@ public final class EntryCodec {
         if (!isInterval(intervalMillis)) {
             throw new CorruptDataException("invalid interval: " + intervalMillis + " ms");
         }
-        GroupPolicy policy =
-                new GroupPolicy(intervalMillis, in.getSize(GroupPolicy.MAX_MISSES), in.getSize(Limits.MAX_MEMBERS));
-        int kind = withSeats ? in.getSize(2 * SEATS.length - 1) : 0;
-        return policy.with(SEATS[kind % SEATS.length]).preempting(kind >= SEATS.length);
+        int misses = in.getSize(GroupPolicy.MAX_MISSES);
+        int maxMembers = in.getSize(Limits.MAX_MEMBERS);
+        int kind = withSeats ? in.getSize(4 * SEATS.length - 1) : 0;
+        int outlastMillis = kind >= 2 * SEATS.length ? in.getSize((int) GroupPolicy.MAX_OUTLAST_MILLIS) : 0;
+        return new GroupPolicy(
+                intervalMillis,
+                misses,
+                maxMembers,
+                SEATS[kind % SEATS.length],
+                kind / SEATS.length % 2 == 1,
+                outlastMillis);
     }
 
     private static boolean isInterval(long millis) {

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The latest changes of all groups in log order, from which a watcher can resume. They take at most about
@@ -74,6 +75,15 @@ final class ChangeHistory {
         }
         // a group that was dropped and created again skips some view numbers
         return changes.size() == currentView - view ? Optional.of(changes.reversed()) : Optional.empty();
+    }
+
+    /** The change that made this view. A recent one is found quickly. */
+    Optional<ViewChange> find(GroupKey group, long view) {
+        return Stream.ofNullable(byGroup.get(group))
+                .flatMap(changes -> changes.reversed().stream())
+                .dropWhile(change -> change.view() > view)
+                .findFirst()
+                .filter(change -> change.view() == view);
     }
 
     /** The changes of all groups after a position; empty if the history does not reach back that far. */

@@ -135,9 +135,9 @@ final class KvStore {
         namespaceOf(key).ifPresent(namespace -> namespaces.count(namespace, Use.NONE, Use.ofKeys(more)));
     }
 
-    /** The record of a kept member belongs to the member's namespace. Other records of the nodes belong to none. */
+    /** The record of a kept member or drain belongs to its namespace. Other records of the nodes belong to none. */
     static Optional<String> namespaceOf(String key) {
-        int start = key.startsWith(KeptTable.PREFIX) ? KeptTable.PREFIX.length() : 0;
+        int start = key.startsWith(KeptTable.PREFIX) || key.startsWith(DrainTable.PREFIX) ? key.indexOf('/') + 1 : 0;
         int end = key.indexOf('/', start);
         return end <= start || (start == 0 && isInternal(key))
                 ? Optional.empty()

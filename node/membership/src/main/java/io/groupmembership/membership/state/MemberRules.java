@@ -24,11 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for joining a group, and for the end of a membership. */
 class MemberRules {
+    private static final Result NOT_A_MEMBER = new Result.Refused(Refusal.NOT_A_MEMBER, 0);
+
     private final Tables tables;
 
     MemberRules(Tables tables) {
@@ -213,6 +216,13 @@ class MemberRules {
         next.applying()
                 .events()
                 .revoked(next.group().key(), revoked, next.group().policy());
+        if (next.group().policy().outlasts()) {
+            next.applying()
+                    .events()
+                    .concerned(
+                            Set.of(member.incarnation()),
+                            tables.numbers().of(next.applying().logIndex()));
+        }
         next.group().settleShards(next.applying(), tables.numbers());
         return new Result.Revoked(member.incarnation());
     }
@@ -325,6 +335,34 @@ class MemberRules {
 
     /** Changes a member in place. A leading member keeps its order until its agent gives back the lead. */
     Result amend(Command.Amend amend, Applying applying) {
+        return refusalToKeep(amend).orElseGet(() -> {
+            Result result = amendPresent(amend, applying);
+            boolean isAbsent = amend.incarnation().isEmpty() && result.equals(NOT_A_MEMBER);
+            boolean isKept = (isAbsent || result instanceof Result.Amended)
+                    && tables.drains().follow(amend);
+            return isAbsent && isKept
+                    ? new Result.Amended(
+                            0,
+                            tables.groups()
+                                    .find(amend.group())
+                                    .map(GroupState::view)
+                                    .orElse(0L),
+                            new LeadEligibility(amend.keepsDrain(), false, LeadEligibility.NEVER))
+                    : result;
+        });
+    }
+
+    /** The group must exist, because a drain under a mistyped name would protect nothing. */
+    final Optional<Result> refusalToKeep(Command.Amend amend) {
+        if (!amend.keepsDrain()) {
+            return Optional.empty();
+        }
+        return tables.groups().get(amend.group()) == null
+                ? Optional.of(new Result.Refused(Refusal.UNKNOWN_GROUP, 0))
+                : tables.drains().lackOfRoom(amend.group(), amend.memberId());
+    }
+
+    private Result amendPresent(Command.Amend amend, Applying applying) {
         return of(amend.group(), amend.memberId(), amend.incarnation(), applying, (member, next) -> {
             Member amended = amended(member, amend.amendments(), next);
             if (!amended.equals(member)) {
@@ -360,7 +398,7 @@ class MemberRules {
                 isPresentToken(token, leading) ? member.leading(leading.inOrder(LeadEligibility.NEVER)) : member;
             case Command.Amendment.Described(var metadata) ->
                 member.as(member.spec().withMetadata(metadata));
-            case Command.Amendment.Lasting() -> member;
+            case Command.Amendment.Lasting(), Command.Amendment.KeepsDrain() -> member;
         };
     }
 
@@ -407,7 +445,7 @@ class MemberRules {
         Optional<Member> member =
                 group == null ? Optional.empty() : group.members().find(memberId);
         if (group == null || member.isEmpty()) {
-            return new Result.Refused(Refusal.NOT_A_MEMBER, 0);
+            return NOT_A_MEMBER;
         }
         if (!isMeant(member.get(), incarnation)) {
             return new Result.Refused(Refusal.OTHER_INCARNATION, member.get().incarnation());
@@ -483,6 +521,7 @@ class MemberRules {
     Result deleteGroup(Command.DeleteGroup delete, Applying applying) {
         return refusalOf(delete).orElseGet(() -> {
             tables.groups().drop(tables.groups().find(delete.group()).orElseThrow(), applying);
+            tables.drains().forget(delete.group());
             return new Result.Done();
         });
     }

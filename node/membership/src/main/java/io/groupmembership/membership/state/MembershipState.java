@@ -335,6 +335,7 @@ public final class MembershipState {
                 member.incarnation() == incarnation && member.spec().instance().equals(Optional.of(instance)));
         if (own.isPresent()) {
             LeadEligibility lead = own.get().eligibility();
+            boolean outlasts = policy(key).outlasts();
             return new OwnState(
                     viewNumber(key),
                     incarnation,
@@ -344,7 +345,10 @@ public final class MembershipState {
                     !lead.unready(),
                     lead.order(),
                     lead.yields(),
-                    own.get().spec().metadata().containsKey(PodRun.METADATA),
+                    own.get().spec().metadata(PodRun.METADATA).isPresent(),
+                    outlasts,
+                    outlasts && own.get().revocation() != null,
+                    null,
                     shardsOf(key, memberId, incarnation).orElseThrow());
         }
         long successor = listed.map(Member::incarnation)
@@ -354,8 +358,24 @@ public final class MembershipState {
                 .find(key, memberId, Optional.of(instance))
                 .filter(removal -> removal.incarnation() == incarnation)
                 .map(removal -> OwnState.absent(
-                        removal.view(), successor, removal.reason().word()))
-                .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null));
+                        removal.view(),
+                        successor,
+                        removal.reason().word(),
+                        wasDrained(removal).orElse(null)))
+                .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null, null));
+    }
+
+    private Optional<Boolean> wasDrained(RemovalRecord removal) {
+        return tables.history().find(removal.group(), removal.view()).stream()
+                .flatMap(change -> change.left().stream())
+                .filter(left -> left.member().incarnation() == removal.incarnation())
+                .map(left -> left.member().eligibility().drained())
+                .findFirst();
+    }
+
+    /** The first of the ids that join a group drained. */
+    public List<String> keptDrains(GroupKey key, int most) {
+        return tables.drains().of(key, most);
     }
 
     /** The longest lease that any group grants its members now. */
@@ -599,5 +619,9 @@ public final class MembershipState {
             KvStore store,
             KeptTable kept,
             KeyHistory keyHistory,
-            NamespaceTable namespaces) {}
+            NamespaceTable namespaces) {
+        DrainTable drains() {
+            return new DrainTable(store);
+        }
+    }
 }

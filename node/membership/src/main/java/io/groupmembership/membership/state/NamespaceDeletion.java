@@ -7,10 +7,11 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.NamespaceLimit;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the groups, kept members and keys of a namespace.
+ * Deletes the groups, kept members and drains, and keys of a namespace.
  *
  * <p>The rule: nothing is deleted while the namespace has a member. Members are evicted like any others, so one with a
  * lease stays until it is fenced. Tokens, view numbers and versions come from counters of the whole cluster, so they go
@@ -44,9 +45,9 @@ record NamespaceDeletion(Tables tables, MemberRules members, KeyRules keys) {
     }
 
     private void deleteData(String namespace, Applying applying) {
-        tables.store()
-                .list(KeptTable.prefix(namespace), "", STEP)
-                .forEach(kept -> tables.store().remove(kept.getKey()));
+        for (String prefix : List.of(KeptTable.prefix(namespace), DrainTable.prefix(namespace))) {
+            tables.store().list(prefix, "", STEP).forEach(kept -> tables.store().remove(kept.getKey()));
+        }
         tables.groups().of(namespace).forEach(group -> tables.groups().drop(group, applying));
         for (var entry : tables.store().list(namespace + "/", "", STEP)) {
             Result _ = keys.write(new Command.KvDelete(entry.getKey(), new KvCondition.Always()), applying);

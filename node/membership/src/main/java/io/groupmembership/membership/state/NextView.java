@@ -95,6 +95,10 @@ final class NextView {
                 null,
                 spec.standsBy() ? LeadEligibility.NOT_YET.inOrder(incarnation) : leading,
                 List.of());
+        if (spec.joinsDrained() || tables.drains().has(group.key(), spec.memberId())) {
+            member = member.leading(
+                    new LeadEligibility(true, member.eligibility().unready(), LeadEligibility.NEVER));
+        }
         if (policy.wantsSeatsFor(spec)
                 && tables.groups().seatLoad().hasRoomForMember(policy)
                 && (policy.seats() == GroupPolicy.Seats.THREE

@@ -10,7 +10,9 @@ import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Sets a group's policy. If that changes the number of a member's seats, they all get a new epoch, so each monitor waits
@@ -70,6 +72,14 @@ final class PolicyRule {
             }
             tables.groups().seatLoad().remove(group, member, before);
             tables.groups().seatLoad().add(group, changed, policy);
+        }
+        if (policy.outlasts() != before.outlasts()) {
+            applying.events()
+                    .concerned(
+                            Arrays.stream(group.members().toArray())
+                                    .map(Member::incarnation)
+                                    .collect(Collectors.toSet()),
+                            tables.numbers().of(applying.logIndex()));
         }
         group.countIn(tables.namespaces());
     }

@@ -125,6 +125,8 @@ public record StateMeter(MembershipState state, int nodes) {
                                         .find(put.group())
                                         .map(GroupState::shardCount)
                                         .orElse(0)));
+            case Command.Amend amend
+            when amend.keepsDrain() -> growth(DrainTable.key(amend.group(), amend.memberId()), 0);
             case Command.Amend amend ->
                 state.member(amend.group(), amend.memberId())
                         .map(member -> growth(member.spec(), amend))

@@ -21,8 +21,10 @@ import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Commands;
 import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.Life;
 import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.PerShard;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Self;
@@ -48,6 +50,14 @@ class Agent extends Client implements Life.Links, Remarks {
     final AgentOptions options;
     final AgentState state;
     final AgentCalls calls;
+    final Outliver outliver;
+
+    /** Whether it knows outages, late goodbyes and lasting drains. Only plans with those have such agents. */
+    final boolean isCurrent;
+
+    /** As in the last event that said so. */
+    boolean wasToldDrained;
+
     final List<Application> applications = new ArrayList<>();
     final List<ShardWorker> workers = new ArrayList<>();
 
@@ -65,6 +75,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
     private long dueNanos = Long.MAX_VALUE;
     private boolean healthy = true;
+    private long fencedNanos;
     private boolean applicationRuns;
 
     Agent(Simulation simulation, int place, long number, GroupKey group, String memberId, Clock clock) {
@@ -84,6 +95,10 @@ class Agent extends Client implements Life.Links, Remarks {
         this.simulation = simulation;
         this.world = simulation.world;
         options = AgentOptions.draw(simulation, this, ofPod.isPresent());
+        isCurrent = simulation.plan.outlasts()
+                && simulation.releases == Simulation.Releases.CURRENT
+                && new SplittableRandom(number + 5).nextInt(6) > 0;
+        outliver = new Outliver(simulation, this);
         state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
         calls = new AgentCalls(simulation, this);
         if (simulation.hasApplications) {
@@ -116,6 +131,21 @@ class Agent extends Client implements Life.Links, Remarks {
             @Override
             protected CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
                 return simulation.parts.deadline(promiseEndsNanos, time);
+            }
+
+            @Override
+            protected OwnLease lease() {
+                return isCurrent
+                        ? simulation.parts.ownLease()
+                        : new OwnLease() {
+                            @Override
+                            protected void listed(boolean groupOutlasts, boolean isRevoked) {}
+                        };
+            }
+
+            @Override
+            protected LateGoodbyes goodbyes(AgentState agent) {
+                return simulation.parts.lateGoodbyes(agent);
             }
 
             @Override
@@ -155,10 +185,17 @@ class Agent extends Client implements Life.Links, Remarks {
         if (!options.isPod() && (!options.hasCommand() || options.hasDeadlines())) {
             startApplication();
         }
+        if (isCurrent) {
+            state.goodbyes().begin(ofPredecessor(), outliver::record);
+        }
         tell(agent -> agent.life().begin(this));
         if (options.isLeased() && !hasLease()) {
             pretendToHaveALease();
         }
+    }
+
+    Optional<LateGoodbyes.Promised> ofPredecessor() {
+        return Optional.empty();
     }
 
     private void pretendToHaveALease() {
@@ -229,6 +266,7 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     public void say(String text) {
         world.tell(() -> name() + ": " + text);
+        fencedNanos = text.startsWith("fenced ") ? clockNow() : fencedNanos;
         if (state.leaseEnd().filter(endNanos -> endNanos - clockNow() <= 0).isPresent()) {
             throw new Violation("output: " + name() + " says '" + text + "' before it says that it is fenced");
         }
@@ -307,6 +345,10 @@ class Agent extends Client implements Life.Links, Remarks {
                         .isPresent();
     }
 
+    boolean wasFencedSince(Self then) {
+        return fencedNanos - then.atNanos() > 0;
+    }
+
     boolean knowsThatItLeads() {
         return hasValidLease() && state.now().leads();
     }
@@ -379,6 +421,7 @@ class Agent extends Client implements Life.Links, Remarks {
             case Commands.Order.Start start -> launch(start);
             case Commands.Order.Exit exit -> {
                 world.tell(() -> name() + " exits with " + exit.code());
+                outliver.die();
                 die();
             }
         }
@@ -394,6 +437,8 @@ class Agent extends Client implements Life.Links, Remarks {
                 start.times(),
                 status -> tellIn(world.delay(), _ -> start.run().reported(status)));
         launchers.add(launcher);
+        outliver.runStarts();
+        launcher.whenOver(outliver::runEnded);
         launcher.whenEnded(() -> launchers.remove(launcher));
         start.run().started(launcher);
         if (options.whileLeader().isPresent()) {
@@ -427,7 +472,24 @@ class Agent extends Client implements Life.Links, Remarks {
     // ---- the end
 
     @Override
+    void die() {
+        boolean wasAlive = alive;
+        super.die();
+        if (wasAlive && simulation.plan.outlasts()) {
+            List.copyOf(launchers).forEach(Launcher::agentIsGone);
+            outliver.look();
+        }
+    }
+
+    /** Whether a process relies on this instance's lease, apart from a command that runs on every member. */
+    boolean isReliedOn(UUID one) {
+        return applications.stream().anyMatch(application -> application.reliesOn(one))
+                || (options.hasDeadlines() && one.equals(instance) && !launchers.isEmpty());
+    }
+
+    @Override
     void dieWithApplication() {
+        outliver.die();
         List.copyOf(launchers).forEach(Launcher::kill);
         applications.forEach(Application::die);
         endApplication();

@@ -2,6 +2,7 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.LateGoodbye;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.PodRun;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -86,6 +88,7 @@ final class AgentCalls {
         AgentState state = agent.state;
         state.life().next().ifPresent(this::run);
         state.life().lead().next().ifPresent(request -> sendStep(request.incarnation(), request.content()));
+        state.goodbyes().next().ifPresent(this::sayLateGoodbye);
         state.shards().nextStream().ifPresent(this::followLists);
         state.shards().reports().next().ifPresent(report -> {
             world.tell(() -> agent.name() + " sends " + report.content());
@@ -213,7 +216,8 @@ final class AgentCalls {
         return agent.joinOf(
                 Objects.requireNonNull(join.instance()),
                 metadata,
-                replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces));
+                replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces),
+                join.drained() && agent.isCurrent && simulation.parts.joinsDrained());
     }
 
     void repeat(Joining.Request join) {
@@ -255,7 +259,10 @@ final class AgentCalls {
                         in.incarnation(),
                         in.view(),
                         in.monitor(),
-                        new JoinResponse.Lease(in.intervalMillis(), in.misses()),
+                        new JoinResponse.Lease(
+                                in.intervalMillis(),
+                                in.misses(),
+                                node.state.policy(agent.group).outlasts()),
                         // simulated datagrams need no key
                         new JoinResponse.Heartbeat("", null, null)),
                 in.created() || !simulation.parts.lateAnswerNeedsFullView());
@@ -291,6 +298,43 @@ final class AgentCalls {
         maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
+    private void sayLateGoodbye(UUID instance) {
+        Node at = node;
+        AtomicBoolean over = new AtomicBoolean();
+        Consumer<Optional<String>> finish = failure -> {
+            if (!over.getAndSet(true)) {
+                tryAnotherIf(failure.isPresent(), at);
+                agent.tell(state -> state.goodbyes().answered(failure));
+            }
+        };
+        world.timer(agent, world.now() + REQUEST_NANOS, () -> finish.accept(Optional.of("no answer")));
+        sayLateGoodbye(
+                simulation,
+                agent,
+                at,
+                instance,
+                () -> world.message(at.place, agent.place, agent, () -> finish.accept(Optional.empty())));
+        maybeAgainLater(() -> sayLateGoodbye(simulation, agent, anyNode(), instance, () -> {}));
+    }
+
+    /** From the machine of this agent. */
+    static void sayLateGoodbye(Simulation simulation, Agent from, Node at, UUID instance, Runnable answer) {
+        simulation.world.tell(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
+        simulation.checks.saidFenced(from, instance);
+        simulation.world.message(from.place, at.place, at, () -> {
+            if (at.isUpToDate()) {
+                LateGoodbye.target(from.group, at.state.member(from.group, from.memberId), instance)
+                        .ifPresentOrElse(
+                                target -> simulation.raft.propose(at, new Command.Remove(List.of(target)), result -> {
+                                    if (result.equals(new Result.Removed(1))) {
+                                        answer.run();
+                                    }
+                                }),
+                                answer);
+            }
+        });
+    }
+
     // ---- the stream
 
     private void follow(Errand.Follow errand) {
@@ -309,7 +353,12 @@ final class AgentCalls {
                 : new GroupEvent(event.full(), event.view(), null, event.listed(), null, null, false);
         agent.tell(_ -> {
             from.following.progressed();
-            if (!from.following.received(seen)) {
+
+            boolean goesOn = from.following.received(seen);
+            if (seen.lead() != null && (goesOn || seen.leftReason() != null)) {
+                agent.wasToldDrained = seen.lead().drained() && (goesOn || agent.wasToldDrained);
+            }
+            if (!goesOn) {
                 end(from);
             }
         });

@@ -19,13 +19,7 @@ class AgentSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofAgents));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only agents --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(20L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("agents", Plan::ofAgents, 0, QUICK_SEEDS)).isGreaterThan(20L * QUICK_SEEDS);
     }
 
     /** Its monitors are older, so only the node itself can end that stream. */

@@ -2,9 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Readers;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A process that asks its agent whether it leads, and relies on each answer for as long as the answer says. */
@@ -31,6 +33,7 @@ class Application extends Actor implements Leader {
     private long token;
     private long untilNanos;
     private long lastArrivalNanos;
+    private Readers.@Nullable Answer asMember;
 
     Application(Simulation simulation, Agent agent, Kind kind, boolean isMain) {
         super(agent.place, agent.clock);
@@ -60,6 +63,7 @@ class Application extends Actor implements Leader {
             return;
         }
         alive = true;
+        asMember = null;
         token = 0;
         if (kind == Kind.POLLS) {
             poll();
@@ -89,6 +93,14 @@ class Application extends Actor implements Leader {
     @Override
     public long leadsWith() {
         return alive && untilNanos - clock.at(world.now()) > 0 ? token : 0;
+    }
+
+    /** It believes that it is a member for as long as an answer has said. */
+    boolean reliesOn(UUID instance) {
+        return alive
+                && asMember != null
+                && asMember.self().instance().equals(instance)
+                && Objects.requireNonNull(asMember.self().leaseEndsNanos()) - clock.at(world.now()) > 0;
     }
 
     private void poll() {
@@ -131,7 +143,10 @@ class Application extends Actor implements Leader {
         }
         if (life == life()) {
             lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + world.delay());
-            world.timer(this, lastArrivalNanos, () -> receive(answer));
+            world.timer(this, lastArrivalNanos, () -> {
+                asMember = answer.self().state() == MemberState.MEMBER ? answer : asMember;
+                receive(answer);
+            });
         }
     }
 

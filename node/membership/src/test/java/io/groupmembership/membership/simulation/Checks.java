@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -97,6 +98,9 @@ final class Checks {
                 change.group().name() + " view " + change.view() + ": " + content + " (" + node.nodeId + " is first)");
         simulation.leadChecks.installed(node, change.group());
         change.joined().forEach(member -> joined(change.group(), member));
+        if (simulation.plan.outlasts()) {
+            change.joined().forEach(this::joinedAsDrainedAsBefore);
+        }
         change.left().forEach(left -> left(left.member(), left.reason(), change));
     }
 
@@ -124,6 +128,26 @@ final class Checks {
         instances.clear();
         reasons.clear();
         removed.clear();
+    }
+
+    /** Accuracy, as applications see it: the goodbye may take effect at once. */
+    void saidFenced(Agent from, UUID instance) {
+        for (Agent agent : simulation.agents()) {
+            if (agent.memberId.equals(from.memberId) && agent.isReliedOn(instance)) {
+                throw new Violation(
+                        "accuracy: a process of " + agent.name() + " relies on its lease after a late goodbye");
+            }
+        }
+    }
+
+    private void joinedAsDrainedAsBefore(Member member) {
+        if (simulation.clientOf(member) instanceof Agent agent
+                && agent.isCurrent
+                && agent.wasToldDrained
+                && member.spec().instance().equals(Optional.of(agent.instance))
+                && !member.eligibility().drained()) {
+            throw new Violation("drain: " + agent.name() + " has joined again, and is no longer drained");
+        }
     }
 
     private static String describe(ViewChange change) {

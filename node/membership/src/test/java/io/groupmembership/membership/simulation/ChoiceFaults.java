@@ -37,9 +37,7 @@ final class ChoiceFaults extends Faults {
             node.state.leader(PAYMENTS).ifPresent(leader -> {
                 world.tell(() -> heir.memberId() + " is to lead after " + leader.memberId());
                 admin(move(leader, heir));
-                long againNanos =
-                        Math.min(world.now() + mostly(0, 20 * World.SECOND), Plan.FAULTS_MILLIS * World.MILLI);
-                world.at(againNanos, () -> simulation.raft.propose(node, move(leader, heir)));
+                later(mostly(0, 20 * World.SECOND), () -> simulation.raft.propose(node, move(leader, heir)));
             });
         }
     }

@@ -26,13 +26,7 @@ class ChoiceSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofChoices));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only choices --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(4L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("choices", Plan::ofChoices, 0, QUICK_SEEDS)).isGreaterThan(4L * QUICK_SEEDS);
     }
 
     /** Its node is out of the configuration, and keeps repeating a state in which the member is still there. */

@@ -140,18 +140,18 @@ class Client extends Actor {
         simulation.request(this, command, answer);
     }
 
-    final Command joinOf(UUID asking, Map<String, String> metadata, OptionalLong replaced) {
+    final Command joinOf(UUID asking, Map<String, String> metadata, OptionalLong replaced, boolean drained) {
         simulation.checks.asked(group, memberId, asking);
         String address = "h:" + (PORT + place);
         MemberSpec spec = described(MemberSpec.of(memberId, address, mode, address, Optional.of(asking), metadata));
-        return new Command.Join(group, List.of(new Command.Joiner(spec, replaced)));
+        return new Command.Join(group, List.of(new Command.Joiner(drained ? spec.joiningDrained() : spec, replaced)));
     }
 
     private void join() {
         int attempt = ++asking;
         UUID asked = instance;
         ask(
-                joinOf(asked, Map.of(), replaces),
+                joinOf(asked, Map.of(), replaces, false),
                 result -> answered(
                         attempt, asked, ((Result.Joins) result).results().getFirst()));
         world.timer(this, world.now() + 2 * World.SECOND, () -> {

@@ -28,13 +28,7 @@ class CommandSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofCommands));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only commands --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(3L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("commands", Plan::ofCommands, 0, QUICK_SEEDS)).isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @ParameterizedTest

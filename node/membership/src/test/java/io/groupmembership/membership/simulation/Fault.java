@@ -86,6 +86,11 @@ record Fault(Kind kind, long atMillis, long seed) {
             case MOVE_LEAD -> new ChoiceFaults(simulation, random).moveLead();
             case PRIORITY -> new ChoiceFaults(simulation, random).setPriority();
             case PREEMPT -> new ChoiceFaults(simulation, random).preempt();
+            case OUTLAST -> new OutlastFaults(simulation, random).setPolicy();
+            case KILL_AGENT -> new OutlastFaults(simulation, random).killAgent();
+            case EVICT_AGENT -> new OutlastFaults(simulation, random).evict();
+            case KEEP_DRAINED -> new OutlastFaults(simulation, random).keepDrained();
+            case KILL_ALL_NODES -> new OutlastFaults(simulation, random).killAllNodes();
             case SLOW_LINK -> ofMembers.slowLink();
         }
     }
@@ -163,8 +168,25 @@ record Fault(Kind kind, long atMillis, long seed) {
         CHOICES,
         MOVE_LEAD,
         PRIORITY,
-        PREEMPT
+        PREEMPT,
+        OUTLAST,
+        KILL_AGENT,
+        EVICT_AGENT,
+        KEEP_DRAINED,
+        KILL_ALL_NODES
     }
+
+    /** What a plan with a long lease draws in addition. */
+    static final List<Kind> OF_OUTLAST = List.of(
+            Kind.OUTLAST,
+            Kind.KILL_AGENT,
+            Kind.KILL_AGENT,
+            Kind.EVICT_AGENT,
+            Kind.KEEP_DRAINED,
+            Kind.KILL_ALL_NODES,
+            Kind.PAUSE_MEMBER,
+            Kind.MOVE_LEAD,
+            Kind.DISTURB_POD);
 
     /** What a plan with all kinds of agents draws in addition. */
     static final List<Kind> OF_AGENTS = List.of(

@@ -2,8 +2,10 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -92,6 +94,34 @@ abstract class Faults {
         world.after(World.SECOND, () -> simulation.raft.propose(again, command));
     }
 
+    /** Within the time of faults. */
+    final void later(long nanos, Runnable action) {
+        world.at(Math.min(world.now() + nanos, Plan.FAULTS_MILLIS * World.MILLI), action);
+    }
+
+    final Optional<Agent> leader() {
+        return simulation
+                .mostRecent()
+                .flatMap(node -> node.state.leader(PAYMENTS))
+                .flatMap(this::agentOf);
+    }
+
+    final Optional<Agent> agentOf(Member member) {
+        return simulation.agents().stream()
+                .filter(agent -> agent.alive && agent.place == Client.placeOf(member))
+                .findFirst();
+    }
+
+    /** Mostly the leader. */
+    final void anAgent(Consumer<Agent> what) {
+        Optional<Agent> leader = leader();
+        if (chance(0.7) && leader.isPresent()) {
+            what.accept(leader.get());
+        } else {
+            anyMember(client -> what.accept((Agent) client));
+        }
+    }
+
     /** It stands still. Timers may be due before what came in meanwhile is read, or after. */
     final void pause(Actor process, boolean withTheMachine, long nanos) {
         if (process.runs()) {
@@ -99,6 +129,9 @@ abstract class Faults {
             world.tell(() -> process.name() + (withTheMachine ? " is suspended" : " is paused") + " for "
                     + nanos / World.MILLI + " ms");
             process.pause(world.now(), withTheMachine);
+            if (process instanceof Agent agent) {
+                agent.outliver.agentPaused();
+            }
             world.after(nanos, () -> {
                 process.resume(world.now(), timersFirst);
                 simulation.clients().forEach(simulation.checks::touched);

@@ -18,12 +18,15 @@ final class Launcher implements Run.Launcher, Leader {
     private final Agent agent;
     private final long token;
     private final long incarnation;
+    private final long stopNanos;
     private final Consumer<Run.Status> reports;
     private final List<Runnable> whenEnded = new ArrayList<>();
     private Run.Status status = Run.Status.RUNNING;
     private boolean firstProcessLives = true;
     private boolean childLives = true;
     private boolean stopping;
+    private boolean stopCommandFails;
+    private Consumer<Boolean> whenOver = _ -> {};
     private int settings;
 
     long terminateAtNanos;
@@ -37,11 +40,27 @@ final class Launcher implements Run.Launcher, Leader {
         this.token = token;
         this.incarnation = agent.state.now().incarnation();
         this.reports = reports;
+        stopNanos = times.stopNanos();
         setDeadlines(times.terminateAtNanos(), times.killAtNanos());
     }
 
     void whenEnded(Runnable action) {
         whenEnded.add(action);
+    }
+
+    /** @param action is told whether the stop command has succeeded */
+    void whenOver(Consumer<Boolean> action) {
+        whenOver = action;
+    }
+
+    /** If the stop command fails, the work goes on elsewhere: here for as long as that does no harm. */
+    void agentIsGone() {
+        stopCommandFails = agent.options.hasDeadlines() && !stopping && !simulation.isCalm() && world.chance(0.2);
+        if (stopCommandFails) {
+            whenOver.accept(false);
+        } else {
+            setDeadlines(0, Math.min(killAtNanos, agent.clockNow() + stopNanos));
+        }
     }
 
     @Override
@@ -161,6 +180,9 @@ final class Launcher implements Run.Launcher, Leader {
         childLives = otherLives;
         if (!firstLives && !otherLives) {
             whenEnded.forEach(Runnable::run);
+            if (!stopCommandFails) {
+                whenOver.accept(true);
+            }
         }
         if (!firstLives) {
             boolean isOver = !otherLives || !simulation.parts.waitsForAllProcesses();

@@ -9,7 +9,6 @@ import io.groupmembership.protocol.lease.Drift;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -23,37 +22,10 @@ final class LeadFaults extends Faults {
         super(simulation, random);
     }
 
-    /** Mostly the leader. */
-    private void anAgent(Consumer<Agent> what) {
-        Optional<Agent> leader = leader();
-        if (chance(0.7) && leader.isPresent()) {
-            what.accept(leader.get());
-        } else {
-            anyMember(client -> what.accept((Agent) client));
-        }
-    }
-
-    private Optional<Agent> leader() {
-        return simulation
-                .mostRecent()
-                .flatMap(node -> node.state.leader(PAYMENTS))
-                .flatMap(this::agentOf);
-    }
-
-    private Optional<Agent> agentOf(Member member) {
-        return simulation.agents().stream()
-                .filter(agent -> agent.alive && agent.place == Client.placeOf(member))
-                .findFirst();
-    }
-
     private void amend(Agent agent, Amendment amendment) {
         world.tell(() -> agent.name() + " is amended: " + amendment);
         simulation.raft.propose(
                 anyNode(), new Command.Amend(agent.group, agent.memberId, OptionalLong.empty(), List.of(amendment)));
-    }
-
-    private void later(long nanos, Runnable action) {
-        world.at(Math.min(world.now() + nanos, Plan.FAULTS_MILLIS * World.MILLI), action);
     }
 
     void drain() {

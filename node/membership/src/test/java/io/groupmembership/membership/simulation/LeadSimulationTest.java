@@ -24,13 +24,7 @@ class LeadSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofLead));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only lead --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(3L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("lead", Plan::ofLead, 0, QUICK_SEEDS)).isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @Test

@@ -18,20 +18,16 @@ class LongSimulationTest {
 
     @Test
     void nothingBreaksWithAgents() throws InterruptedException {
-        assertNothingBreaks(Plan::ofLead, LeadSimulationTest.QUICK_SEEDS, 700);
-        assertNothingBreaks(Plan::ofCommands, CommandSimulationTest.QUICK_SEEDS, 400);
-        assertNothingBreaks(Plan::ofSeats, SeatSimulationTest.QUICK_SEEDS, 200);
-        assertNothingBreaks(Plan::ofShards, ShardSimulationTest.QUICK_SEEDS, 200);
-        assertNothingBreaks(Plan::ofAgents, AgentSimulationTest.QUICK_SEEDS, 150);
-        assertNothingBreaks(Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
+        assertNothingBreaks("lead", Plan::ofLead, LeadSimulationTest.QUICK_SEEDS, 700);
+        assertNothingBreaks("commands", Plan::ofCommands, CommandSimulationTest.QUICK_SEEDS, 400);
+        assertNothingBreaks("seats", Plan::ofSeats, SeatSimulationTest.QUICK_SEEDS, 200);
+        assertNothingBreaks("shards", Plan::ofShards, ShardSimulationTest.QUICK_SEEDS, 200);
+        assertNothingBreaks("agents", Plan::ofAgents, AgentSimulationTest.QUICK_SEEDS, 150);
+        assertNothingBreaks("choices", Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
+assertNothingBreaks("outlast", Plan::ofOutlast, OutlastSimulationTest.QUICK_SEEDS, 300);
     }
 
-    private static void assertNothingBreaks(LongFunction<Plan> kind, long from, long count)
-            throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(from, count, Duration.ofHours(1), List.of(kind));
-        assertThat(tally.handovers()).isGreaterThan(2 * count);
-        assertThat(tally.violations())
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-    }
+private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count) throws InterruptedException {
+assertThat(Seeds.assertNothingBreaks(kind, plans, from, count)).isGreaterThan(2 * count);
+}
 }

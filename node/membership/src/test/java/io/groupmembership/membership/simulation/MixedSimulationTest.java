@@ -38,13 +38,7 @@ class MixedSimulationTest {
 
     @Test
     void nothingBreaksInAHundredSeeds() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, SEEDS, Duration.ofHours(1), List.of(Plan::ofMixed));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only mixed --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(3L * SEEDS);
+        assertThat(Seeds.assertNothingBreaks("mixed", Plan::ofMixed, 0, SEEDS)).isGreaterThan(3L * SEEDS);
     }
 
     static List<BrokenRule> brokenRules() {

@@ -25,6 +25,8 @@ import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
+import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Settings;
 import java.util.List;
@@ -117,6 +119,22 @@ class Parts implements SimulatedState.Mutation {
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
         return new AgentState(settings, parts, output::say, output, nowNanos);
+    }
+
+    OwnLease ownLease() {
+        return new OwnLease();
+    }
+
+    LateGoodbyes lateGoodbyes(AgentState agent) {
+        return new LateGoodbyes(agent) {};
+    }
+
+    Outliver.Mistake outliverMistake() {
+        return Outliver.Mistake.NONE;
+    }
+
+    boolean joinsDrained() {
+        return true;
     }
 
     /** What the nodes hear of an agent's failures. */

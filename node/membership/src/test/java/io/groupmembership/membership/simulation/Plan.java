@@ -220,6 +220,27 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults);
     }
 
+    /** Like {@link #ofCommands}, with a group that outlasts outages, older agents, and often pods or shards. */
+    static Plan ofOutlast(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 5 * ANOTHER_STREAM);
+        Plan usual = random.nextInt(3) == 0 ? withShards(ofCommands(seed), random) : ofCommands(seed);
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        for (int i = random.nextInt(3); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.NEW_POD, random.nextLong(500, 4_000), random.nextLong()));
+        }
+        for (int i = random.nextInt(2, 12); i > 0; i--) {
+            Fault.Kind kind = Fault.OF_OUTLAST.get(random.nextInt(Fault.OF_OUTLAST.size()));
+            faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        faults.add(new Fault(Fault.Kind.OUTLAST, FAULTS_MILLIS + 3_000, random.nextLong()));
+        return new Plan(
+                seed, usual.nodes, usual.clocksDrift, OutlastFaults.POLICY, Ending.ALL_IS_WELL, List.copyOf(faults));
+    }
+
+    boolean outlasts() {
+        return policy.outlasts();
+    }
+
     boolean isMixed() {
         return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.MIXED);
     }
@@ -344,18 +365,19 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                         %dL,
                         %d,
                         %s,
-                        new GroupPolicy(%d, %d, %d, GroupPolicy.Seats.%s),
+                        %s,
                         Plan.Ending.%s,
                         List.of(
                 %s))""".formatted(
-                        seed,
-                        nodes,
-                        clocksDrift,
-                        policy.intervalMillis(),
-                        policy.misses(),
-                        policy.maxMembers(),
-                        policy.seats(),
-                        ending,
-                        list.isEmpty() ? "" : "                " + list);
+                seed,
+                nodes,
+                clocksDrift,
+                outlasts()
+                        ? "OutlastFaults.POLICY"
+                        : "new GroupPolicy(%d, %d, %d, GroupPolicy.Seats.%s)"
+                                .formatted(
+                                        policy.intervalMillis(), policy.misses(), policy.maxMembers(), policy.seats()),
+                ending,
+                list.isEmpty() ? "" : "                " + list);
     }
 }

@@ -9,6 +9,7 @@ import io.groupmembership.membership.pod.PodSeen;
 import io.groupmembership.membership.pod.RunRule.Fate;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Self;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ final class Pod {
     private OptionalLong deletionSeconds = OptionalLong.empty();
 
     boolean operatorAway;
+
+    /** The file in which its sidecars record their promises. */
+    Optional<LateGoodbyes.Promised> record = Optional.empty();
 
     /** @param labelled whether it is meant to be a member, and no copy of one that is */
     Pod(Simulation simulation, GroupKey group, String name, PodRules rules, boolean labelled) {

@@ -6,6 +6,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.pod.PodJoin;
 import io.groupmembership.protocol.PodRun;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,11 @@ final class PodAgent extends Agent {
         super(simulation, place, number, pod.group, pod.name, pod.clock, Optional.of(pod.rules.lending()));
         this.simulation = simulation;
         this.pod = pod;
+    }
+
+    @Override
+    Optional<LateGoodbyes.Promised> ofPredecessor() {
+        return pod.record;
     }
 
     @Override
@@ -59,6 +65,7 @@ final class PodAgent extends Agent {
     @Override
     void die() {
         super.die();
+        pod.record = outliver.forSuccessor().or(() -> pod.record);
         pod.replace(this);
     }
 
@@ -93,7 +100,14 @@ final class PodAgent extends Agent {
             case PodJoin.Admit(Optional<String> run) -> {
                 Map<String, String> metadata = new HashMap<>(joiner.spec().metadata());
                 run.ifPresent(one -> metadata.put(PodRun.METADATA, one));
-                super.serve(node, joinOf(joiner.spec().instance().orElseThrow(), metadata, joiner.replaces()), answer);
+                super.serve(
+                        node,
+                        joinOf(
+                                joiner.spec().instance().orElseThrow(),
+                                metadata,
+                                joiner.replaces(),
+                                joiner.spec().joinsDrained()),
+                        answer);
             }
             case PodJoin.EndFormer end -> {
                 answer.accept(Optional.empty());

@@ -19,13 +19,7 @@ class SeatSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofSeats));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only seats --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(2L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("seats", Plan::ofSeats, 0, QUICK_SEEDS)).isGreaterThan(2L * QUICK_SEEDS);
     }
 
     /** All nodes stall every two seconds, and a proposal that was repeated once a second always got lost. */

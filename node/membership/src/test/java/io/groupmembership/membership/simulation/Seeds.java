@@ -1,5 +1,7 @@
 package io.groupmembership.membership.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +39,17 @@ final class Seeds {
         tallies.forEach(all::add);
         all.violations.sort(Comparator.comparingLong(bad -> bad.plan().seed()));
         return all;
+    }
+
+    /** Returns the number of handovers. */
+    static long assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count)
+            throws InterruptedException {
+        Tally tally = run(from, count, Duration.ofHours(1), List.of(plans));
+        assertThat(tally.violations())
+                .as("./gm simulate --only " + kind + " --seed tells the story of one")
+                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
+                .isEmpty();
+        return tally.handovers();
     }
 
     /** Sums over runs. */

@@ -19,13 +19,7 @@ class ShardSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(0, QUICK_SEEDS, Duration.ofHours(1), List.of(Plan::ofShards));
-
-        assertThat(tally.violations())
-                .as("./gm simulate --only shards --seed tells the story of one")
-                .extracting(bad -> bad.plan().seed() + ": " + bad.violation().orElseThrow())
-                .isEmpty();
-        assertThat(tally.handovers()).isGreaterThan(20L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("shards", Plan::ofShards, 0, QUICK_SEEDS)).isGreaterThan(20L * QUICK_SEEDS);
     }
 
     /** A member joins 15 s before the end; a repeated request gives all shards back 27 s late. */

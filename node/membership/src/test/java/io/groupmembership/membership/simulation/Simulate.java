@@ -27,7 +27,8 @@ public final class Simulate {
             Plan::ofShards,
             Plan::ofMixed,
             Plan::ofAgents,
-            Plan::ofChoices);
+            Plan::ofChoices,
+            Plan::ofOutlast);
 
     private Simulate() {}
 
@@ -63,9 +64,10 @@ public final class Simulate {
                         case "mixed" -> List.of(Plan::ofMixed);
                         case "agents" -> List.of(Plan::ofAgents);
                         case "choices" -> List.of(Plan::ofChoices);
+                        case "outlast" -> List.of(Plan::ofOutlast);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats, shards, mixed, agents or choices");
+                                    "--only must be membership, lead, commands, seats, shards, mixed, agents, choices or outlast");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -156,8 +156,15 @@ final class Simulation {
         plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.happen(this)));
         world.runUntil(FAULTS_NANOS);
         heal();
-        world.runUntil(FAULTS_NANOS + QUIET_NANOS + successionNanos() + (plan.isMixed() ? LinkTrials.NANOS : 0));
+        world.runUntil(FAULTS_NANOS + quietNanos() + successionNanos());
         checks.complete();
+    }
+
+    private long quietNanos() {
+        if (plan.outlasts()) {
+            return OutlastFaults.SETTLED_NANOS + OutlastFaults.TRIAL_NANOS;
+        }
+        return QUIET_NANOS + (plan.isMixed() ? LinkTrials.NANOS : 0);
     }
 
     /** Several live processes of one name take its place one after the other, each after the lease of the one before. */
@@ -170,7 +177,7 @@ final class Simulation {
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(0);
-        return Math.max(0, most - 2) * SUCCESSION_NANOS;
+        return Math.max(0, most - (plan.outlasts() ? 1 : 2)) * SUCCESSION_NANOS * (plan.outlasts() ? 4 : 1);
     }
 
     void start() {
@@ -212,6 +219,12 @@ final class Simulation {
     private void end(Plan.Ending ending, Node node) {
         switch (ending) {
             case ALL_IS_WELL -> {
+                if (plan.outlasts()) {
+                    world.after(
+                            OutlastFaults.SETTLED_NANOS,
+                            () -> new OutlastFaults(this, world.random.split()).runTrial());
+                    return;
+                }
                 if (hasShards) {
                     // a trial would leave too little time for the balance
                     return;

@@ -127,7 +127,9 @@ final class ViewStream {
                                 own.ready(),
                                 own.leadOrder(),
                                 own.yields(),
-                                own.boundToRun()),
+                                own.boundToRun(),
+                                own.outlasts(),
+                                own.revoked()),
                         List.of(shards.capacity(), shards.kept(), shards.recalled()),
                         shards.capacity() == 0 ? 0 : shards.count());
     }

@@ -12,6 +12,7 @@ import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.protocol.api.KeptDrains;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.Removals;
@@ -48,6 +49,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups", description = "Views, policies, and why memberships ended")
 public class GroupResource {
+    private static final int MOST_DRAINS = 1_000;
+
     private final Reads reads;
     private final Writes writes;
     private final EncodedBodies bodies;
@@ -196,6 +199,21 @@ public class GroupResource {
     public CompletionStage<SilentMembers> silent(
             @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
         return silent.of(ResourceNames.group(namespace, groupName));
+    }
+
+    @GET
+    @Path("/drains")
+    @Operation(operationId = "getKeptDrains", summary = "The ids that join this group drained, until that is undone")
+    @APIResponse(
+            responseCode = "200",
+            description = "The first 1,000 of them",
+            content = @Content(schema = @Schema(implementation = KeptDrains.class)))
+    public CompletionStage<KeptDrains> drains(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        return reads.read(http, state -> new KeptDrains(state.keptDrains(group, MOST_DRAINS)));
     }
 
     static Removal removal(RemovalRecord record, boolean kept) {

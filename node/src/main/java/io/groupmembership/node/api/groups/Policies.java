@@ -55,6 +55,9 @@ class Policies {
                     if (policy.preempts()) {
                         digest.add("preempt");
                     }
+                    if (policy.outlasts()) {
+                        digest.add(policy.outlastMillis());
+                    }
                 });
         if (policy.seats() != GroupPolicy.Seats.THREE_IF_ROOM) {
             return put(key, group, policy, null);
@@ -138,6 +141,7 @@ class Policies {
                 policy.maxMembers(),
                 policy.seats() == GroupPolicy.Seats.ONE ? null : Member.THREE_SEATS.size(),
                 warning,
-                policy.preempts() ? true : null);
+                policy.preempts() ? true : null,
+                policy.outlasts() ? policy.outlastMillis() : null);
     }
 }

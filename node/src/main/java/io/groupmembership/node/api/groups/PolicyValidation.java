@@ -13,7 +13,7 @@ public final class PolicyValidation {
 
     /** Returns the policy with the seats that it needs in this cluster. */
     public static GroupPolicy policy(Policy request, ClusterTiming timing) {
-        GroupPolicy policy = policy(request);
+        GroupPolicy policy = outlasting(request, policy(request));
         Integer most = request.seats();
         if (most != null && most != 1 && most != Member.THREE_SEATS.size()) {
             throw Problems.invalidField("seats", "must be 1 or 3, not " + most);
@@ -45,6 +45,22 @@ public final class PolicyValidation {
                         maxMembers == null ? GroupPolicy.DEFAULT.maxMembers() : maxMembers,
                         1,
                         Limits.MAX_MEMBERS));
+    }
+
+    /** A policy that was read may be sent back, so the values that follow from the time are accepted beside it. */
+    private static GroupPolicy outlasting(Policy request, GroupPolicy plain) {
+        Long millis = request.outlastMillis();
+        if (millis == null) {
+            return plain;
+        }
+        GroupPolicy policy = GroupPolicy.outlasting(
+                within("outlastMillis", millis, GroupPolicy.MIN_OUTLAST_MILLIS, GroupPolicy.MAX_OUTLAST_MILLIS),
+                plain.maxMembers());
+        if ((request.intervalMillis() != null && plain.intervalMillis() != policy.intervalMillis())
+                || (request.misses() != null && plain.misses() != policy.misses())) {
+            throw Problems.invalidField("outlastMillis", "chooses intervalMillis and misses: leave them out");
+        }
+        return policy;
     }
 
     private static long within(String field, long value, long least, long most) {

@@ -23,7 +23,13 @@ final class AmendValidation {
         if (request.token() != null && request.token() < 1) {
             throw Problems.invalidField("token", "must be 1 or more");
         }
+        if (Boolean.TRUE.equals(request.keep()) && !Boolean.TRUE.equals(request.drained())) {
+            throw Problems.invalidField("keep", "is allowed only if drained is true");
+        }
         List<Amendment> amendments = new ArrayList<>();
+        if (Boolean.TRUE.equals(request.keep())) {
+            amendments.add(new Amendment.KeepsDrain());
+        }
         if (request.drained() != null) {
             amendments.add(new Amendment.Drained(request.drained()));
         }

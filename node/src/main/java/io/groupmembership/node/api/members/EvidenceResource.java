@@ -5,14 +5,14 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.IdempotencyKeys;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
+import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
 import io.vertx.ext.web.RoutingContext;
@@ -25,8 +25,9 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -34,21 +35,18 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Takes evidence that is stronger than missed heartbeats: a kubelet saw a process end. */
+/** Takes evidence that is stronger than missed heartbeats: a kubelet saw a process end, or a person knows it. */
 @Path("/v1/namespaces/{namespace}/groups/{group}")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members", description = "Join and leave a group")
 public class EvidenceResource {
-    /** Another process may take over the member between the check and the removal. */
-    private static final int ATTEMPTS = 3;
-
-    private final Reads reads;
-    private final Writes writes;
+    private final ProvenEnds ends;
+    private final MissedHeartbeats missed;
     private final PodRuns runs;
 
-    EvidenceResource(Reads reads, Writes writes, PodRuns runs) {
-        this.reads = reads;
-        this.writes = writes;
+    EvidenceResource(ProvenEnds ends, MissedHeartbeats missed, PodRuns runs) {
+        this.ends = ends;
+        this.missed = missed;
         this.runs = runs;
     }
 
@@ -66,6 +64,7 @@ public class EvidenceResource {
             responseCode = "200",
             description = "How many memberships ended",
             content = @Content(schema = @Schema(implementation = EvidenceResponse.class)))
+    @APIResponse(responseCode = "409", ref = "Conflict")
     public CompletionStage<EvidenceResponse> give(
             @PathParam("namespace") String namespace,
             @PathParam("group") String groupName,
@@ -73,9 +72,17 @@ public class EvidenceResource {
         GroupKey group = ResourceNames.group(namespace, groupName);
         // checked here, because nothing is proposed if all of them have already ended
         IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
-        List<EvidenceValidation.Ended> ended =
-                EvidenceValidation.ended(CollectedBody.json(http, EvidenceRequest.class));
-        return remove(group, ended, http, ATTEMPTS).thenApply(EvidenceResponse::new);
+        EvidenceRequest request = CollectedBody.json(http, EvidenceRequest.class);
+        List<EvidenceValidation.Ended> ended = EvidenceValidation.ended(request);
+        boolean byPerson = Boolean.TRUE.equals(request.byPerson());
+        return ends.remove(http, group, state -> {
+                    List<Command.Target> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
+                    if (byPerson) {
+                        requireSilence(state, targets);
+                    }
+                    return targets;
+                })
+                .thenApply(EvidenceResponse::new);
     }
 
     @POST
@@ -104,44 +111,40 @@ public class EvidenceResource {
                 .thenApply(EvidenceResponse::new);
     }
 
-    private CompletableFuture<Integer> remove(
-            GroupKey group, List<EvidenceValidation.Ended> ended, RoutingContext http, int attempts) {
-        return reads.read(http, state -> targets(state, group, ended)).thenCompose(targets -> {
-            if (targets.isEmpty()) {
-                return CompletableFuture.completedFuture(0);
+    private void requireSilence(MembershipState state, List<Command.Target> targets) {
+        Set<Long> silent = missed.now(state, System.nanoTime()).stream()
+                .map(one -> one.member().incarnation())
+                .collect(Collectors.toSet());
+        for (Command.Target target : targets) {
+            if (!silent.contains(target.incarnation())) {
+                throw Problems.conflict(
+                        "still-answering",
+                        target.memberId()
+                                + " is not missing heartbeats, so it stays. If it has only just stopped, try again in "
+                                + Durations.text(
+                                        2 * state.policy(target.group()).intervalMillis()));
             }
-            return writes.propose(
-                            http,
-                            List.of(group.namespace(), group.name(), "evidence", Integer.toString(attempts)),
-                            digest -> targets.forEach(target -> digest.add(target.incarnation())),
-                            new Command.Remove(targets))
-                    .thenCompose(result -> {
-                        int removed = ((Result.Removed) result).members();
-                        return removed == targets.size() || attempts == 1
-                                ? CompletableFuture.completedFuture(removed)
-                                : remove(group, ended, http, attempts - 1).thenApply(more -> removed + more);
-                    });
-        });
+        }
     }
 
     private static List<Command.Target> targets(
-            MembershipState state, GroupKey group, List<EvidenceValidation.Ended> ended) {
+            MembershipState state, GroupKey group, List<EvidenceValidation.Ended> ended, String source) {
         return ended.stream()
                 .flatMap(one -> state
                         .member(group, one.memberId())
                         .filter(member -> member.incarnation() == one.incarnation())
-                        .map(member -> target(group, member, one))
+                        .map(member -> target(group, member, one, source))
                         .stream())
                 .toList();
     }
 
-    private static Command.Target target(GroupKey group, Member member, EvidenceValidation.Ended ended) {
+    private static Command.Target target(GroupKey group, Member member, EvidenceValidation.Ended ended, String source) {
         return new Command.Target(
                 group,
                 member.spec().memberId(),
                 member.incarnation(),
                 member.assignmentEpoch(),
                 ended.failed() ? LeaveReason.CRASHED : LeaveReason.LEFT,
-                new Evidence(-1, List.of(new Evidence.Probe(ended.by(), "kubelet", ended.detail())), Map.of()));
+                new Evidence(-1, List.of(new Evidence.Probe(ended.by(), source, ended.detail())), Map.of()));
     }
 }

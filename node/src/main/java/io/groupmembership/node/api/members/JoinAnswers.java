@@ -22,7 +22,8 @@ final class JoinAnswers {
         return joined.created() ? 201 : 200;
     }
 
-    static JoinResponse response(GroupKey group, Joiner joiner, Result.Joined joined, MemberKeys keys) {
+    static JoinResponse response(
+            GroupKey group, Joiner joiner, Result.Joined joined, MemberKeys keys, boolean outlasts) {
         return new JoinResponse(
                 group.namespace(),
                 group.name(),
@@ -30,7 +31,7 @@ final class JoinAnswers {
                 joined.incarnation(),
                 joined.view(),
                 joined.monitor(),
-                new JoinResponse.Lease(joined.intervalMillis(), joined.misses()),
+                new JoinResponse.Lease(joined.intervalMillis(), joined.misses(), outlasts ? true : null),
                 heartbeat(group, joiner, joined, keys));
     }
 
@@ -57,7 +58,7 @@ final class JoinAnswers {
     private static BatchJoinResponse.Result answer(GroupKey group, Joiner joiner, Result result, MemberKeys keys) {
         return switch (result) {
             case Result.Joined joined ->
-                new BatchJoinResponse.Result(status(joined), response(group, joiner, joined, keys), null);
+                new BatchJoinResponse.Result(status(joined), response(group, joiner, joined, keys, false), null);
             case Result.Revoked _ -> new BatchJoinResponse.Result(202, null, null);
             case Result.Refused refused -> {
                 ProblemException problem = Refusals.problem(refused);

@@ -30,6 +30,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,9 +77,9 @@ class Joins {
             return new Asked(group, "members", List.of(JoinValidation.joiner(request)), kept(List.of(request)));
         }
 
-        Asked runningWhileLeader() {
+        Asked marked(UnaryOperator<MemberSpec> mark) {
             List<Joiner> marked = joiners.stream()
-                    .map(joiner -> new Joiner(joiner.spec().runningWhileLeader(), joiner.replaces()))
+                    .map(joiner -> new Joiner(mark.apply(joiner.spec()), joiner.replaces()))
                     .toList();
             return new Asked(group, resource, marked, kept);
         }
@@ -104,7 +105,8 @@ class Joins {
 
     /** Steps 2 to 7. */
     CompletableFuture<Result.Joins> join(RoutingContext http, Asked sent) {
-        Asked asked = runsWhileLeader(http, sent) ? sent.runningWhileLeader() : sent;
+        Asked running = says(http, JoinHeaders.WHILE_LEADER, sent) ? sent.marked(MemberSpec::runningWhileLeader) : sent;
+        Asked asked = says(http, JoinHeaders.DRAINED, sent) ? running.marked(MemberSpec::joiningDrained) : running;
         GroupKey group = asked.group();
         // the joiners as sent, because a retry may be bound to another run
         Optional<IdempotencyKey> key =
@@ -119,11 +121,16 @@ class Joins {
                         asked.kept().isEmpty() ? amendOrCommit(asked, key, bound) : commitKept(asked, key, bound));
     }
 
-    /** The mark is only for people, so it never raises the format level. */
-    private boolean runsWhileLeader(RoutingContext http, Asked asked) {
-        return "true".equals(http.request().getHeader(JoinHeaders.WHILE_LEADER))
+    /** Agents send these headers unasked, so they never raise the format level. */
+    private boolean says(RoutingContext http, String header, Asked asked) {
+        return "true".equals(http.request().getHeader(header))
                 && asked.joiners().stream().allMatch(joiner -> joiner.spec().hasAgent())
                 && replica.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES);
+    }
+
+    /** Only for the agent's first promises: its stream says the same a moment later. */
+    boolean outlasts(GroupKey group) {
+        return replica.read(state -> state.policy(group).outlasts());
     }
 
     /** The key of a further command of the same request. */

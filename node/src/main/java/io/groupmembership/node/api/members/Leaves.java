@@ -4,6 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LateGoodbye;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
@@ -37,8 +38,10 @@ class Leaves {
     private final Writes writes;
     private final Goodbyes goodbyes;
     private final Replica replica;
+    private final ProvenEnds ends;
 
-    Leaves(Writes writes, Goodbyes goodbyes, Replica replica) {
+    Leaves(Writes writes, Goodbyes goodbyes, Replica replica, ProvenEnds ends) {
+        this.ends = ends;
         this.writes = writes;
         this.goodbyes = goodbyes;
         this.replica = replica;
@@ -56,6 +59,15 @@ class Leaves {
             throw Problems.invalidParameter("revoke", "can't be combined with incarnation or instance");
         }
         Evidence evidence = evidence(http, incarnation);
+        if (QueryParameters.isTrue(http, "fenced")) {
+            UUID fenced = instance.orElseThrow(() -> Problems.invalidParameter("instance", "is required with fenced"));
+            return ends.remove(
+                            http,
+                            group,
+                            state -> LateGoodbye.target(group, state.member(group, memberId), fenced).stream()
+                                    .toList())
+                    .thenApply(_ -> Response.noContent().build());
+        }
         Function<Command, CompletableFuture<Result>> propose = command -> writes.propose(
                 http,
                 List.of(group.namespace(), group.name(), "members", memberId),

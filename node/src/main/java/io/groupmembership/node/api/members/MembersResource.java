@@ -122,8 +122,9 @@ public class MembersResource {
                     .build();
         }
         Result.Joined joined = (Result.Joined) result;
-        Response.ResponseBuilder answer =
-                Response.status(JoinAnswers.status(joined)).entity(JoinAnswers.response(group, joiner, joined, keys));
+        Response.ResponseBuilder answer = Response.status(JoinAnswers.status(joined))
+                .entity(JoinAnswers.response(
+                        group, joiner, joined, keys, joiner.spec().hasAgent() && joins.outlasts(group)));
         if (joined.created()) {
             answer.header(
                     "Location",
@@ -239,6 +240,13 @@ public class MembersResource {
             in = ParameterIn.QUERY,
             description = "Instead of the incarnation: the instance whose join is withdrawn",
             schema = @Schema(type = SchemaType.STRING, format = "uuid"))
+    @Parameter(
+            name = "fenced",
+            in = ParameterIn.QUERY,
+            description =
+                    "With `instance`: its agent has ended or was revoked, and nothing relies on its lease any more."
+                            + " It is removed at once, as crashed or with the reason of its revocation. The answer is 204",
+            schema = @Schema(type = SchemaType.BOOLEAN))
     @APIResponse(
             responseCode = "200",
             description = "The membership has ended; the view is the first without it",

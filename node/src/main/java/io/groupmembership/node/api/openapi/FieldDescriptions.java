@@ -72,6 +72,8 @@ final class FieldDescriptions {
                     Map.of(
                             "drained",
                             "true: it gets no more work and can't lead",
+                            "keep",
+                            "only with drained true: every member with this id joins drained, until a drain is undone. The member may be absent: the answer then has incarnation 0",
                             "ready",
                             "false: its application is not ready, so it can't lead",
                             "lead",
@@ -140,6 +142,8 @@ final class FieldDescriptions {
                             "how many nodes monitor each member. In a request, 1 forbids three; in an answer, 3 or absent",
                             "preempt",
                             "whether a member with a higher priority takes the lead back; in an answer, true or absent",
+                            "outlastMillis",
+                            "how long work goes on while all nodes are down, 10,000 to 420,000. It chooses intervalMillis and misses",
                             "warning",
                             "in an answer: why members have one seat, although the policy needs three")),
             Map.entry(
@@ -174,7 +178,13 @@ final class FieldDescriptions {
             Map.entry("Nodes", Map.of("formatLevel", "the level of the formats in the cluster's log; it never falls")),
             Map.entry(
                     "EvidenceRequest",
-                    Map.of("by", "who reports it, as shown in the record of the removal", "members", "at most 1,000")),
+                    Map.of(
+                            "by",
+                            "who reports it, as shown in the record of the removal",
+                            "members",
+                            "at most 1,000",
+                            "byPerson",
+                            "true if a person says so. The request is then refused unless all of them are missing heartbeats")),
             Map.entry(
                     "Ended",
                     Map.of(

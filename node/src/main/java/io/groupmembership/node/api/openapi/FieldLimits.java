@@ -62,6 +62,7 @@ public final class FieldLimits {
         Map<String, Schema> policy = in(schemas, "Policy").getProperties();
         range(in(policy, "intervalMillis"), GroupPolicy.MIN_INTERVAL_MILLIS, GroupPolicy.MAX_INTERVAL_MILLIS);
         range(in(policy, "misses"), 1, GroupPolicy.MAX_MISSES);
+        range(in(policy, "outlastMillis"), GroupPolicy.MIN_OUTLAST_MILLIS, GroupPolicy.MAX_OUTLAST_MILLIS);
         range(in(policy, "maxMembers"), 1, Limits.MAX_MEMBERS);
         in(policy, "seats").setEnumeration(List.of(1, 3));
         in(policy, "warning").setReadOnly(true);

@@ -51,6 +51,14 @@ public class AgentParts {
         return new CommandDeadline(promiseEndsNanos, time);
     }
 
+    protected OwnLease lease() {
+        return new OwnLease();
+    }
+
+    protected LateGoodbyes goodbyes(AgentState agent) {
+        return new LateGoodbyes(agent);
+    }
+
     protected Lending lending() {
         return new Lending();
     }

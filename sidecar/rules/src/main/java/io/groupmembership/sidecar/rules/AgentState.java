@@ -39,6 +39,7 @@ public class AgentState {
     private final Life life;
     private final Commands commands;
     private final Check check;
+    private final LateGoodbyes goodbyes;
 
     private MemberState state = MemberState.JOINING;
     private final Deque<Change> recent = new ArrayDeque<>(List.of(new Change(0, state, 0)));
@@ -53,7 +54,11 @@ public class AgentState {
 
     private long view;
     private String monitor = "";
-    private @Nullable Long leaseEndsNanos;
+    private OwnLease lease = new OwnLease();
+
+    /** As last heard. It holds for the next membership too. */
+    private boolean drained;
+
     private @Nullable DatagramPath heartbeatPath;
     private Candidacy candidacy = new Candidacy(0, new Promises());
 
@@ -74,6 +79,7 @@ public class AgentState {
         life = new Life(this);
         commands = Commands.of(this);
         check = new Check(this);
+        goodbyes = parts.goodbyes(this);
     }
 
     // ---- time
@@ -85,10 +91,20 @@ public class AgentState {
     }
 
     protected void catchUp() {
-        if (state == MemberState.MEMBER && leaseEndsNanos != null && agenda.hasReached(leaseEndsNanos)) {
+        if (leaseEnd().filter(agenda::hasReached).isPresent()) {
             change(MemberState.FENCED, "");
         }
+        renewLease();
         life.guard();
+    }
+
+    private void renewLease() {
+        if (lease.renew(agenda, application.leadTimeNanos())) {
+            if (state != MemberState.MEMBER) {
+                change(MemberState.MEMBER, admission());
+            }
+            publish();
+        }
     }
 
     /** Changes if anybody may have something new to do. */
@@ -127,6 +143,10 @@ public class AgentState {
         return check;
     }
 
+    public LateGoodbyes goodbyes() {
+        return goodbyes;
+    }
+
     /** The lead of the present incarnation. */
     public Candidacy candidacy() {
         return candidacy;
@@ -143,7 +163,7 @@ public class AgentState {
                 candidacy.token(),
                 leads(),
                 view,
-                leaseEndsNanos,
+                lease.endsNanos(),
                 heartbeatPath,
                 agenda.now());
     }
@@ -154,7 +174,22 @@ public class AgentState {
 
     /** Empty unless a lease is running. */
     public Optional<Long> leaseEnd() {
-        return Optional.ofNullable(state == MemberState.MEMBER ? leaseEndsNanos : null);
+        return Optional.ofNullable(state == MemberState.MEMBER ? lease.endsNanos() : null);
+    }
+
+    boolean outlasts() {
+        return lease.outlasts();
+    }
+
+    /** The goodbye that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
+    Optional<LateGoodbyes.Promised> earlyEnd() {
+        return lease.isShort(agenda.now(), application.leadTimeNanos())
+                ? Optional.of(goodbyes.afterLease())
+                : Optional.empty();
+    }
+
+    boolean isDrained() {
+        return drained;
     }
 
     /** Whether the successors of this incarnation may have begun. */
@@ -203,12 +238,10 @@ public class AgentState {
         if (!holds || incarnation != ofIncarnation || endsNanos - agenda.now() <= 0) {
             return;
         }
-        leaseEndsNanos = endsNanos;
+        lease.granted(endsNanos);
         heartbeatPath = path;
         life.following().ifPresent(following -> following.lag.leaseEndsAt(endsNanos, agenda.now()));
-        if (state != MemberState.MEMBER) {
-            change(MemberState.MEMBER, admission());
-        }
+        renewLease();
         publish();
     }
 
@@ -220,7 +253,7 @@ public class AgentState {
         change(MemberState.JOINING, "");
     }
 
-    void admitted(long newIncarnation, long firstView, String newMonitor) {
+    void admitted(long newIncarnation, long firstView, String newMonitor, boolean outlasts) {
         endLease();
         holds = true;
         state = MemberState.JOINING;
@@ -230,6 +263,8 @@ public class AgentState {
         candidacy = parts.candidacy(newIncarnation, settings.role());
         candidacy.checked(application.isPassing());
         shards.admitted();
+        goodbyes.admitted();
+        listed(outlasts, false);
         if (settings.isLeased()) {
             line("admitted", " incarnation " + incarnation + admission());
         } else {
@@ -244,7 +279,9 @@ public class AgentState {
     void view(long number, boolean leads, GroupEvent.@Nullable Lead own) {
         view = Math.max(view, number);
         if (own != null) {
-            candidacy.listed(own.drained(), own.ready(), own.order());
+            drained = own.drained();
+            listed(own.outlasts(), own.revoked());
+            candidacy.listed(drained || lease.isRevoked(), own.ready(), own.order());
             if (own.yields()) {
                 candidacy.resign(own.order(), agenda.now());
             }
@@ -252,6 +289,23 @@ public class AgentState {
         candidacy.saw(number, leads);
         application.saw(leads);
         publish();
+    }
+
+    private void listed(boolean outlasts, boolean revoked) {
+        boolean wasRevoked = lease.isRevoked();
+        lease.listed(outlasts && settings.isLeased(), revoked);
+        if (lease.outlasts()) {
+            goodbyes.groupOutlasts();
+        }
+        if (lease.isRevoked() && !wasRevoked) {
+            remarks.say("the nodes have revoked the membership, so its lease is no longer renewed");
+            goodbyes.plan(goodbyes.afterLease());
+        }
+    }
+
+    /** The member's entry when it left, of which the agent may not have heard. */
+    void wasListed(GroupEvent.Lead last) {
+        drained = last.drained();
     }
 
     void removed(long number, String reason) {
@@ -271,7 +325,7 @@ public class AgentState {
         shards.end();
         stepDown();
         holds = false;
-        leaseEndsNanos = null;
+        lease = parts.lease();
         heartbeatPath = null;
     }
 

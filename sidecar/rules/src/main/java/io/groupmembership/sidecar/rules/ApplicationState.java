@@ -11,6 +11,9 @@ import java.util.Optional;
 public final class ApplicationState {
     private static final long NANOS_OF_MILLI = 1_000_000;
 
+    /** What the default policy adds to a margin. More would shorten the outage that a command outlasts. */
+    private static final long USUAL_SPARE_NANOS = 1_450_000_000;
+
     private final AgentState agent;
     private final Settings settings;
     private boolean passes;
@@ -72,7 +75,9 @@ public final class ApplicationState {
     private void fit(Duration requested, long leaseNanos) {
         StopTime before = stopTime;
         StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
-        fitting = settings.stop().sharesCpuLimit() ? fitting.withWideMargin() : fitting;
+        if (settings.stop().sharesCpuLimit()) {
+            fitting = agent.outlasts() ? fitting.withWideMargin(USUAL_SPARE_NANOS) : fitting.withWideMargin();
+        }
         stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
             return;
@@ -115,6 +120,11 @@ public final class ApplicationState {
 
     public StopTime stopTime() {
         return stopTime;
+    }
+
+    /** How long before the lease's end the command is stopped; 0 if it is not. */
+    long leadTimeNanos() {
+        return requestedStopTime.isPresent() ? stopTime.nanos() + stopTime.marginNanos() : 0;
     }
 
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
@@ -184,6 +194,7 @@ public final class ApplicationState {
     /** Whether the member should get work. */
     public boolean serves() {
         return agent.now().state() == MemberState.MEMBER
+                && !agent.isDrained()
                 && agent.candidacy().serves()
                 && (settings.whileLeader().isEmpty() || term() != 0);
     }

@@ -51,6 +51,7 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
 
     private Optional<CommandResult> result = Optional.empty();
     private OptionalInt exitCode = OptionalInt.empty();
+    private boolean hasStarted;
 
     Commands(AgentState agent) {
         this.agent = agent;
@@ -126,6 +127,20 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
     /** Whether no process of the application is left. Without a command, that is never known. */
     boolean haveEnded() {
         return agent.settings.hasCommand() && !failed && runs.stream().allMatch(Run::hasEnded);
+    }
+
+    /** Before that, any reader is somebody else. */
+    final boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Whether nothing is left of the runs that depend on the lease. */
+    final boolean haveStopped() {
+        return !failed && (runs.isEmpty() || !agent.settings.hasDeadlines());
+    }
+
+    final void started() {
+        hasStarted = true;
     }
 
     Optional<CommandResult> result() {

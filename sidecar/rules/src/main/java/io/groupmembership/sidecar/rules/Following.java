@@ -122,7 +122,10 @@ public final class Following implements Life.Stage {
                 agent.view(knownView, agent.settings.memberId().equals(present.leader()), event.lead());
             }
             case PresenceDecision.Known _ -> reached(event.shards());
-            case PresenceDecision.Gone gone -> agent.life().gone(gone.view(), gone.reason());
+            case PresenceDecision.Gone gone -> {
+                Optional.ofNullable(event.lead()).ifPresent(agent::wasListed);
+                agent.life().gone(gone.view(), gone.reason());
+            }
             case PresenceDecision.Gap _ -> fullViewNeeded = true;
             case PresenceDecision.Outdated _ -> doubts++;
         }

@@ -45,18 +45,26 @@ public record GroupEvent(
                 own.leads() ? memberId : null,
                 own.incarnation(),
                 own.reason(),
-                new Lead(own.drained(), own.ready(), own.leadOrder(), own.yields()),
+                lead(own),
                 own.boundToRun(),
                 own.shards());
     }
 
+    private static @Nullable Lead lead(OwnState own) {
+        if (own.shards() != null) {
+            return new Lead(own.drained(), own.ready(), own.leadOrder(), own.yields(), own.outlasts(), own.revoked());
+        }
+        Boolean wasDrained = own.wasDrained();
+        return wasDrained == null ? null : new Lead(wasDrained, false, 0);
+    }
+
     /**
      * @param order the member with the lowest order leads; 0 if it can't lead
-     * @param yields whether it was asked to hand the lead over. Only its own state says so
+     * @param yields whether it was asked to hand the lead over. Only its own state has this and the rest, see {@link OwnState}
      */
-    public record Lead(boolean drained, boolean ready, long order, boolean yields) {
+    public record Lead(boolean drained, boolean ready, long order, boolean yields, boolean outlasts, boolean revoked) {
         public Lead(boolean drained, boolean ready, long order) {
-            this(drained, ready, order, false);
+            this(drained, ready, order, false, false, false);
         }
     }
 }

@@ -41,6 +41,7 @@ public final class Joining implements Life.Stage {
      * @param instance null for a member without an agent
      * @param askedNanos the same in all requests that may be the same join
      * @param repeats whether an earlier join has announced the addresses, which then can't change
+     * @param drained whether the last membership was drained
      */
     public record Request(
             @Nullable UUID instance,
@@ -48,7 +49,8 @@ public final class Joining implements Life.Stage {
             @Nullable Long replaces,
             String key,
             long askedNanos,
-            boolean repeats) {}
+            boolean repeats,
+            boolean drained) {}
 
     /** What the nodes may know of this instance. */
     private enum Known {
@@ -115,7 +117,8 @@ public final class Joining implements Life.Stage {
     }
 
     Request request() {
-        return new Request(instance, Objects.requireNonNull(addresses), replaces, key, askedNanos, repeats);
+        return new Request(
+                instance, Objects.requireNonNull(addresses), replaces, key, askedNanos, repeats, agent.isDrained());
     }
 
     private void renewKey() {
@@ -194,10 +197,12 @@ public final class Joining implements Life.Stage {
             case JoinDecision.GiveWay successor -> agent.life().succeededBy(successor.incarnation());
             case JoinDecision.TakePlaceOf predecessor -> nameIsTaken(predecessor.incarnation());
             case JoinDecision.Await later -> {
+                agent.goodbyes().joinWaits();
                 agent.remarks.sayAtTimes("waiting until the lease of another process with this name has run out");
                 retry(later.time().plus(backoff.next()), "another instance is the member");
             }
             case JoinDecision.AwaitApplication later -> {
+                agent.goodbyes().joinWaits();
                 agent.remarks.sayAtTimes("waiting to join: " + later.why());
                 // the node has chosen this wait, so it must not grow, but agents must not retry all at once
                 retry(later.time().plusMillis(agent.parts.random().nextLong(MAX_JITTER_MILLIS)), later.why());

@@ -10,7 +10,9 @@ import java.util.Optional;
  * the other, within a time limit. If the member is already gone (404, 409), that counts as success.
  *
  * <p>A goodbye lets the next member lead, or take the shards, at once. So if a reader may still rely on a promise, the
- * member is revoked instead: it stays in the view, without work, until its lease has expired.
+ * member is revoked instead: it stays in the view, without work, until its lease has expired. In a group that
+ * outlasts outages, the agent waits for the much shorter promise instead, and then says a {@linkplain LateGoodbyes late
+ * goodbye}.
  */
 public final class Leaving implements Life.Stage {
     private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(700);
@@ -38,11 +40,14 @@ public final class Leaving implements Life.Stage {
     private final AgentState agent;
     private final long limitNanos;
     private final long readersLimitNanos;
+    private final Optional<LateGoodbyes.Promised> earlyEnd;
     private Optional<Request> request;
     private String lastFailure = "the time limit was reached";
     private int refusals;
+    private boolean awaitsPromises;
 
-    Leaving(AgentState agent, long limitNanos, boolean withdraws) {
+    Leaving(AgentState agent, long limitNanos, boolean withdraws, Optional<LateGoodbyes.Promised> earlyEnd) {
+        this.earlyEnd = earlyEnd;
         this.agent = agent;
         this.limitNanos = limitNanos;
         readersLimitNanos = agent.agenda.after(READERS_LIMIT);
@@ -59,6 +64,12 @@ public final class Leaving implements Life.Stage {
 
     @Override
     public Optional<Errand> next() {
+        if (awaitsPromises) {
+            if (!agent.goodbyes().isPending()) {
+                agent.life().end(ExitCode.LEFT, "");
+            }
+            return Optional.empty();
+        }
         request = request.or(() -> goodbye().map(kind -> request(agent, kind)));
         if (request.isPresent() && agent.agenda.hasReached(limitNanos)) {
             giveUp();
@@ -93,9 +104,20 @@ public final class Leaving implements Life.Stage {
         Kind kind = request.orElseThrow().kind;
         lastFailure = failure;
         if (status == 202 && (kind == Kind.REVOKE || kind == Kind.REVOKE_RUNNING)) {
-            agent.remarks.say("the application may still believe that it leads or owns shards, so "
-                    + agent.settings.memberId() + " stays in the view until its lease has expired");
+            agent.remarks.say(
+                    "the application may still believe that it leads or owns shards, so " + agent.settings.memberId()
+                            + (earlyEnd.isEmpty()
+                                    ? " stays in the view until its lease has expired"
+                                    : " leaves when the last promise has run out"));
             request = Optional.of(request(agent, Kind.DRAIN));
+        } else if (status == 200
+                && kind == Kind.DRAIN
+                && earlyEnd.isPresent()
+                && agent.commands().haveStopped()) {
+            awaitsPromises = true;
+            request = Optional.empty();
+            agent.goodbyes().plan(earlyEnd.get());
+            agent.life().extendStop(Math.max(limitNanos, earlyEnd.get().untilNanos() + READERS_LIMIT.toNanos()));
         } else if (status / 100 == 2 || status == 404 || status == 409) {
             agent.life().end(ExitCode.LEFT, "");
         } else if (status == 425 && ++refusals == MAX_REFUSALS) {

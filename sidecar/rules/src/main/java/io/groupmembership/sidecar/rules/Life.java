@@ -153,6 +153,7 @@ public final class Life {
     // ---- joining
 
     private void joinAsNewInstance() {
+        agent.earlyEnd().ifPresent(agent.goodbyes()::plan);
         endFollowing();
         admission = Optional.empty();
         agent.joining(agent.parts.instance());
@@ -186,7 +187,11 @@ public final class Life {
             }
             agent.readers().lending.accepted(askedNanos);
             agent.application().policy(membership.lease());
-            agent.admitted(given, membership.view(), membership.monitor());
+            agent.admitted(
+                    given,
+                    membership.view(),
+                    membership.monitor(),
+                    Boolean.TRUE.equals(membership.lease().outlasts()));
             following = Optional.of(new Following(agent, given, membership.view(), isFirstView));
         }
         Optional<HeartbeatKey> key = key(membership.heartbeat());
@@ -202,6 +207,18 @@ public final class Life {
         Integer id = heartbeat.keyId();
         String key = heartbeat.key();
         return id == null || key == null ? Optional.empty() : Optional.of(HeartbeatKey.of(id, key));
+    }
+
+    /** A late goodbye has been accepted, so a join need not wait any longer. */
+    void nameIsFree() {
+        if (isIn(joining)) {
+            lane.pause(Duration.ZERO);
+        }
+    }
+
+    /** A late goodbye ends the lease that the nodes have granted. */
+    void stopAnswering() {
+        links.end();
     }
 
     void succeededBy(long successor) {
@@ -342,6 +359,10 @@ public final class Life {
         }
     }
 
+    void extendStop(long limitNanos) {
+        stopNanos = OptionalLong.of(limitNanos);
+    }
+
     boolean isStopping() {
         return stopNanos.isPresent();
     }
@@ -359,10 +380,11 @@ public final class Life {
     private void leave(long limitNanos) {
         boolean isMember = following.isPresent();
         boolean withdraws = !isMember && isIn(joining) && joining.wasSent();
+        Optional<LateGoodbyes.Promised> earlyEnd = agent.earlyEnd();
         endFollowing();
         agent.left();
         if (isMember || withdraws) {
-            enter(new Leaving(agent, limitNanos, withdraws));
+            enter(new Leaving(agent, limitNanos, withdraws, earlyEnd));
         } else {
             end(ExitCode.LEFT, "");
         }

@@ -219,6 +219,7 @@ public final class OwnShards {
                 return Optional.empty();
             }
             open.remove(this);
+            agent.goodbyes().promise(reader);
             return Optional.of(asked.answer(reader, endsNanos, nowNanos));
         }
 

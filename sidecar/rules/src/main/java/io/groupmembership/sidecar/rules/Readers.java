@@ -150,6 +150,7 @@ public final class Readers {
                         new Answer(agent.now().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
             }
             Self self = agent.now();
+            agent.goodbyes().promise(name);
             if (self.leads()) {
                 agent.candidacy().promise(name, agent.leaseEnd().orElseThrow(), self.atNanos());
             }

@@ -101,6 +101,7 @@ public final class Run {
 
     public void started(Launcher parent) {
         launcher = parent;
+        agent.commands().started();
         line("started", " pid " + parent.pid());
     }
 

@@ -67,6 +67,11 @@ public interface Settings {
         return whileLeader().isPresent() || perShard().isPresent();
     }
 
+    /** Whether a process outlives the agent, and says goodbye for it once its commands have ended. */
+    default boolean hasSupervisor() {
+        return hasCommand() && isLeased();
+    }
+
     default boolean skips() {
         return whileLeader().filter(WhileLeader.Options::orSkip).isPresent();
     }

@@ -1,0 +1,132 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Promises;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Ends a membership before the lease that the nodes have granted, once nothing relies on it any more.
+ *
+ * <ol>
+ *   <li>In a group that outlasts outages, an agent that is revoked, joins anew or exits says so when its {@link OwnLease}
+ *       is over, and its commands have been stopped.
+ *   <li>An agent records how long its promises last, before it makes them. If it is killed, the process that outlives it
+ *       waits for that time, and speaks for it: the supervisor of its commands, or the next sidecar of its pod.
+ * </ol>
+ */
+public class LateGoodbyes {
+    /** As long as the nodes wait after a lease of the default policy. A launcher may be late, or a stop command slow. */
+    private static final long MARGIN_NANOS = 2_500_000_000L;
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** Nothing relies on the lease of this instance after this time, apart from the agent's commands. */
+    public record Promised(UUID instance, long untilNanos) {}
+
+    private final AgentState agent;
+    private final Lane lane;
+
+    private Consumer<Promised> record = _ -> {};
+    private Optional<Promised> own = Optional.empty();
+    private boolean isRecording;
+    private Optional<Promised> ofPredecessor = Optional.empty();
+    private Optional<Promised> pending = Optional.empty();
+    private Optional<Promised> sent = Optional.empty();
+
+    protected LateGoodbyes(AgentState agent) {
+        this.agent = agent;
+        lane = new Lane(agent.agenda);
+        isRecording = agent.settings.hasSupervisor();
+    }
+
+    /**
+     * @param predecessor the last record of the pod's former sidecar, which must have ended
+     * @param newRecord must have stored each record when it returns
+     */
+    public void begin(Optional<Promised> predecessor, Consumer<Promised> newRecord) {
+        ofPredecessor = predecessor;
+        record = newRecord;
+    }
+
+    // ---- the record
+
+    void admitted() {
+        ofPredecessor = Optional.empty();
+        pending = Optional.empty();
+        set(new Promised(agent.now().instance(), agent.agenda.now()));
+    }
+
+    void groupOutlasts() {
+        if (!isRecording && agent.settings.isPod() && !agent.settings.hasCommand()) {
+            isRecording = true;
+            own.ifPresent(record);
+        }
+    }
+
+    /** Call this before a reader learns of the present lease. Readers without a name end with the agent's command. */
+    void promise(String reader) {
+        boolean endsWithCommand = reader.equals(Commands.READER)
+                || (reader.equals(Promises.UNNAMED) && agent.commands().hasStarted());
+        if (!endsWithCommand && agent.leaseEnd().isPresent()) {
+            set(afterLease());
+        }
+    }
+
+    private void set(Promised promised) {
+        if (isRecording && !own.equals(Optional.of(promised))) {
+            record.accept(promised);
+        }
+        own = Optional.of(promised);
+    }
+
+    /** When nothing can rely on the lease as it is now. */
+    protected Promised afterLease() {
+        Self self = agent.now();
+        Long endsNanos = self.leaseEndsNanos();
+        return new Promised(self.instance(), endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS);
+    }
+
+    // ---- the goodbye
+
+    void plan(Promised promised) {
+        pending = Optional.of(promised);
+        agent.agenda.changed();
+    }
+
+    /** The nodes know this agent's join by now, so one view can replace the predecessor. */
+    void joinWaits() {
+        ofPredecessor.ifPresent(this::plan);
+        ofPredecessor = Optional.empty();
+    }
+
+    boolean isPending() {
+        return pending.isPresent();
+    }
+
+    /** The instance to say goodbye for now. Report the result to {@link #answered}. */
+    public Optional<UUID> next() {
+        if (pending.isEmpty()
+                || !agent.agenda.hasReached(pending.get().untilNanos)
+                || !agent.commands().haveStopped()
+                || !lane.isFree()) {
+            return Optional.empty();
+        }
+        sent = pending;
+        agent.life().stopAnswering();
+        return lane.begin(sent.map(Promised::instance));
+    }
+
+    /** @param failure empty if a node has taken it */
+    public void answered(Optional<String> failure) {
+        boolean _ = lane.finish();
+        if (failure.isPresent()) {
+            agent.remarks.sayAtTimes(failure.get());
+            lane.pause(RETRY);
+        } else if (pending.equals(sent)) {
+            pending = Optional.empty();
+            agent.life().nameIsFree();
+        }
+    }
+}

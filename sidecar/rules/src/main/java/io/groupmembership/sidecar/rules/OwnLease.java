@@ -1,0 +1,71 @@
+package io.groupmembership.sidecar.rules;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease as the application and its commands know it.
+ *
+ * <p>The rule: it is the lease that the nodes have granted, unless the group outlasts outages. It then reaches only as
+ * far as a lease of the default policy, and the agent renews it as often, for as long as the granted one lasts. So no
+ * promise is long, and an agent that stops renewing can soon {@linkplain LateGoodbyes say goodbye}. It stops when its
+ * member is revoked.
+ */
+public class OwnLease {
+    private static final long RENEWAL_NANOS = 5_000_000_000L;
+
+    /** With the default policy and stop time, a command may run for this long after a heartbeat. */
+    private static final long RUN_NANOS = 10_250_000_000L;
+
+    private static final long SHORTEST_NANOS = 12_500_000_000L;
+
+    private @Nullable Long grantedNanos;
+    private @Nullable Long endsNanos;
+    private boolean outlasts;
+    private boolean revoked;
+
+    /** Null before the first confirmation. */
+    @Nullable Long endsNanos() {
+        return endsNanos;
+    }
+
+    boolean outlasts() {
+        return outlasts;
+    }
+
+    /** Only the lease before a revocation counts, whatever a node says later. */
+    protected void listed(boolean groupOutlasts, boolean isRevoked) {
+        outlasts = groupOutlasts;
+        revoked |= isRevoked;
+    }
+
+    boolean isRevoked() {
+        return revoked;
+    }
+
+    void granted(long untilNanos) {
+        grantedNanos = untilNanos;
+    }
+
+    /** @param stopNanos how long before the lease's end a command is stopped */
+    protected long lengthNanos(long stopNanos) {
+        return Math.max(SHORTEST_NANOS, RUN_NANOS + stopNanos);
+    }
+
+    /** Returns whether its end has moved. */
+    boolean renew(Agenda agenda, long stopNanos) {
+        if (revoked || grantedNanos == null || grantedNanos.equals(endsNanos) || grantedNanos - agenda.now() <= 0) {
+            return false;
+        }
+        long lengthNanos = lengthNanos(stopNanos);
+        if (outlasts && endsNanos != null && !agenda.hasReached(endsNanos - lengthNanos + RENEWAL_NANOS)) {
+            return false;
+        }
+        endsNanos = outlasts ? agenda.now() + Math.min(lengthNanos, grantedNanos - agenda.now()) : grantedNanos;
+        return true;
+    }
+
+    /** False also for a while after the policy has changed, because a lease never gets shorter. */
+    boolean isShort(long nowNanos, long stopNanos) {
+        return outlasts && (endsNanos == null || endsNanos - nowNanos <= lengthNanos(stopNanos));
+    }
+}

@@ -1,0 +1,51 @@
+package io.groupmembership.sidecar.member;
+
+import io.groupmembership.protocol.clock.LeaseClock;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Tells a node that nothing relies on an instance's lease any more. */
+public record LateGoodbyeCall(NodeList nodes, GroupPath path) {
+    private static final Duration CONNECT_LIMIT = Duration.ofMillis(300);
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** For the supervisor: waits for the promises, and tries for a few seconds. Returns why it has failed. */
+    public Optional<String> sendAfter(Promised promised, LeaseClock clock) throws InterruptedException {
+        while (clock.nanos() - promised.untilNanos() < 0) {
+            clock.sleepUntil(promised.untilNanos());
+        }
+        long limitNanos = clock.nanos() + LIMIT.toNanos();
+        Optional<String> failure = send(promised.instance());
+        while (failure.isPresent() && clock.nanos() - limitNanos < 0) {
+            Thread.sleep(PAUSE);
+            failure = send(promised.instance());
+        }
+        return failure;
+    }
+
+    Optional<String> send(UUID instance) {
+        HttpCall call = nodes.call(nodes.current());
+        try (call) {
+            call.send(
+                    new NodeRequest("DELETE", path.lateGoodbye(instance), List.of(), null),
+                    CONNECT_LIMIT,
+                    ANSWER_LIMIT);
+            if (call.status() / 100 != 2) {
+                throw new IOException(call.problem().detail());
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            nodes.failed(call.node());
+            return Optional.of("can't end the membership before its lease: " + ErrorLines.describe(call, e));
+        }
+    }
+}

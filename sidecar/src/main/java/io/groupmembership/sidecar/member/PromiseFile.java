@@ -1,0 +1,60 @@
+package io.groupmembership.sidecar.member;
+
+import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The record of how long an agent's promises last, for the process that outlives it. {@code launcher/supervisor.c} has the
+ * layout.
+ */
+public final class PromiseFile {
+    /** The supervisor's command follows. */
+    public static final int BYTES = 32;
+
+    private static final int OFFSET = 8;
+
+    private final RandomAccessFile file;
+
+    public PromiseFile(File path) throws IOException {
+        file = new RandomAccessFile(path, "rw");
+    }
+
+    /** Empty if nothing was recorded. */
+    public static Optional<Promised> read(InputStream record) throws IOException {
+        return parse(record.readNBytes(BYTES));
+    }
+
+    Optional<Promised> read() throws IOException {
+        byte[] bytes = new byte[BYTES];
+        return file.read(bytes) == BYTES ? parse(bytes) : Optional.empty();
+    }
+
+    private static Optional<Promised> parse(byte[] record) {
+        if (record.length < BYTES) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(record).position(OFFSET);
+        return Optional.of(new Promised(new UUID(in.getLong(), in.getLong()), in.getLong()));
+    }
+
+    /** False if another agent lives and has it. The lock lasts until this process ends. */
+    boolean lock() throws IOException {
+        return file.getChannel().tryLock() != null;
+    }
+
+    /** The file is in memory, so this does not wait. One write replaces the record, so a kill can't tear it. */
+    public void write(Promised promised) throws IOException {
+        file.seek(OFFSET);
+        file.write(ByteBuffer.allocate(BYTES - OFFSET)
+                .putLong(promised.instance().getMostSignificantBits())
+                .putLong(promised.instance().getLeastSignificantBits())
+                .putLong(promised.untilNanos())
+                .array());
+    }
+}
