@@ -34,4 +34,17 @@ final class PolicyDecisionTest {
         assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 100_000))).isEqualTo(new PolicyDecision.InForce());
         assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 99))).isEqualTo(new PolicyDecision.Put(wanted));
     }
+
+    @Test
+    void anOutlastTimeLeavesTheHeartbeatToTheNodes() {
+        Policy wanted = PolicyDecision.wanted(new GroupSpec(null, null, null, null, null, null, true, 100), FAST);
+
+        assertThat(wanted).isEqualTo(new Policy(null, null, 100_000, null, null, true, 100_000L));
+        assertThat(PolicyDecision.of(wanted, new Policy(15_000L, 10, 100_000, null, null, true, 100_000L)))
+                .isEqualTo(new PolicyDecision.InForce());
+        assertThat(PolicyDecision.of(wanted, new Policy(15_000L, 10, 100_000, null, null, true, null)))
+                .isEqualTo(new PolicyDecision.Put(wanted));
+        assertThat(PolicyDecision.of(wanted, new Policy(15_000L, 10, 100_000, null, null, null, 100_000L)))
+                .isEqualTo(new PolicyDecision.Put(wanted));
+    }
 }

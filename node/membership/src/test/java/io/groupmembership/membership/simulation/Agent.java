@@ -97,7 +97,7 @@ class Agent extends Client implements Life.Links, Remarks {
         options = AgentOptions.draw(simulation, this, ofPod.isPresent());
         isCurrent = simulation.plan.outlasts()
                 && simulation.releases == Simulation.Releases.CURRENT
-                && new SplittableRandom(number + 5).nextInt(6) > 0;
+                && (simulation.isCalm() || new SplittableRandom(number + 5).nextInt(6) > 0);
         outliver = new Outliver(simulation, this);
         state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
         calls = new AgentCalls(simulation, this);

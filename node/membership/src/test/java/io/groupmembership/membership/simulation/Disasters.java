@@ -33,7 +33,11 @@ final class Disasters extends Faults {
             long proven = survivor.state.lastIncarnation();
             endCluster(survivor.receivedTo() + 1, Optional.of(survivor));
             survivor.restart();
-            world.after(survivor.state.longestHeldLeaseMillis() * World.MILLI, () -> {
+            // it has applied only its snapshot so far
+            long leaseMillis = Math.max(
+                    survivor.state.longestHeldLeaseMillis(),
+                    simulation.plan.policy().leaseMillis());
+            world.after(leaseMillis * World.MILLI, () -> {
                 boolean renews = simulation.releases == Simulation.Releases.CURRENT;
                 if (!renews) {
                     simulation.leadChecks.forgetOrders();

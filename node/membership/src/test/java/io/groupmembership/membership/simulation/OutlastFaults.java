@@ -85,7 +85,7 @@ final class OutlastFaults extends Faults {
     void runTrial() {
         MembershipState state = simulation.mostRecent().orElseThrow().state;
         Optional<Agent> found = leader().filter(Agent::knowsThatItLeads);
-        if (found.isEmpty() || !state.policy(PAYMENTS).equals(POLICY) || simulation.successionNanos() > 0) {
+        if (found.isEmpty() || !state.policy(PAYMENTS).equals(POLICY) || !isSettled(state)) {
             return;
         }
         Agent agent = found.get();
@@ -114,6 +114,14 @@ final class OutlastFaults extends Faults {
             agent.die();
             expectEnd("kill", member, REMOVAL_NANOS, _ -> true);
         }
+    }
+
+    private boolean isSettled(MembershipState state) {
+        return simulation.successionNanos() == 0
+                && state.groups().stream()
+                        .flatMap(group -> state.view(group.group()).orElseThrow().members().stream())
+                        .allMatch(member ->
+                                member.revocation() == null && agentOf(member).isPresent());
     }
 
     private void expectEnd(String what, Member member, long nanos, Predicate<Member> isUnchanged) {

@@ -225,6 +225,10 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         SplittableRandom random = new SplittableRandom(seed + 5 * ANOTHER_STREAM);
         Plan usual = random.nextInt(3) == 0 ? withShards(ofCommands(seed), random) : ofCommands(seed);
         List<Fault> faults = new ArrayList<>(usual.faults);
+        if (faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.RESTORE)) {
+            // leases that are longer than the backup knows are the administrator's task
+            faults.removeIf(fault -> fault.kind() == Fault.Kind.POLICY || fault.kind() == Fault.Kind.SHRINK_POLICY);
+        }
         for (int i = random.nextInt(3); i > 0; i--) {
             faults.add(new Fault(Fault.Kind.NEW_POD, random.nextLong(500, 4_000), random.nextLong()));
         }

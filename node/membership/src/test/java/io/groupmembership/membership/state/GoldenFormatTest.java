@@ -198,7 +198,11 @@ class GoldenFormatTest {
                 new Command.MoveLead(group, 4, "a", 5, true),
                 "1f" + "016e" + "0167" + "0000000000000004" + "0161" + "0000000000000005" + "01",
                 new Command.PutPolicy(group, new GroupPolicy(256, 3, 9).preempting(true)),
-                "14" + "016e" + "0167" + "0000000000000100" + "03" + "09" + "03");
+                "14" + "016e" + "0167" + "0000000000000100" + "03" + "09" + "03",
+                new Command.PutPolicy(group, new GroupPolicy(256, 3, 9, GroupPolicy.Seats.ONE, true, 10_000)),
+                "14" + "016e" + "0167" + "0000000000000100" + "03" + "09" + "09" + "904e",
+                new Command.Amend(group, "a", OptionalLong.empty(), List.of(new Command.Amendment.KeepsDrain())),
+                "01" + "06");
 
         encodings.forEach((command, end) -> {
             Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), command))));

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.groupmembership.e2e.kubernetes.Writers.Line;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -192,6 +193,52 @@ class WhileLeaderPodsIT {
         namespace.cutOff(
                 failover("1 s x 3: cut off, the same writer", pod -> namespace.cutOff(pod, APP, true)), APP, false);
         heartbeat("null");
+    }
+
+    @Test
+    @Order(6)
+    void aGroupOutlastsItsNodesAndARestartedSidecarDoesNotCostTheLease() {
+        namespace.kubectl(
+                "patch",
+                "gmg",
+                Writers.GROUP,
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"outlastSeconds\":100,\"preempt\":true}}");
+        String policy = "/v1/namespaces/" + namespace.name() + "/groups/" + Writers.GROUP + "/policy";
+        namespace.await(
+                "the policy is in force",
+                () -> namespace.get("demo", policy).path("preempt").asBoolean());
+        Line before = awaitStandbys();
+        assertWritesOn(before, Duration.ofSeconds(10));
+
+        operator.scale(0);
+        namespace.kubectl("scale", "statefulset", "demo", "--replicas=0");
+        namespace.kubectl("delete", "pod", "demo-0", "--force", "--grace-period=0", "--ignore-not-found");
+        assertWritesOn(before, Duration.ofSeconds(90));
+        namespace.kubectl("scale", "statefulset", "demo", "--replicas=1");
+        assertWritesOn(before, Duration.ofSeconds(40));
+        operator.restore();
+
+        assertThat(log(before.pod())).doesNotContain("stopping " + before.pod() + " token " + before.token());
+        for (String signal : List.of("SIGKILL", "SIGTERM")) {
+            String pod = failover(
+                    "outlast: " + signal + " to the sidecar", leader -> namespace.signal(leader, SIDECAR, signal));
+            awaitStandbys();
+            assertThat(namespace
+                            .get("demo", policy.replace("policy", "removals/" + pod))
+                            .path("probes")
+                            .toString())
+                    .contains("nothing relies on its lease");
+        }
+        failover("outlast: writer killed", leader -> writers.kill(leader, "-KILL $writer"));
+        failover("outlast: pod deleted", pod -> namespace.kubectl("delete", "pod", pod, "--wait=false"));
+    }
+
+    private void assertWritesOn(Line before, Duration time) {
+        double endSeconds = writers.last().seconds() + time.toSeconds();
+        namespace.await("it writes on", () -> writers.last().seconds() > endSeconds);
+        assertThat(writers.last().token()).isEqualTo(before.token());
     }
 
     /** Returns the former leader. */

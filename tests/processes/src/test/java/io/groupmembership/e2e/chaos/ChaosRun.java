@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -100,7 +101,7 @@ final class ChaosRun {
         History history = new History(file);
         await("the policy is set")
                 .atMost(Nodes.LIMIT)
-                .untilAsserted(() -> candidates.group().withPolicy(seed % 2 == 0 ? Group.QUICK : Group.SEATED));
+                .untilAsserted(() -> candidates.group().withPolicy(policy()));
         LeadCheck lead = LeadCheck.begin(candidates, seed);
         List<String> violations = new ArrayList<>();
         try (history) {
@@ -131,6 +132,14 @@ final class ChaosRun {
                 lead.handovers(),
                 List.copyOf(violations),
                 history.longestWithoutAWrite());
+    }
+
+    /** A long lease only on request, because each kill then leaves the group without a leader for half a minute. */
+    private Map<String, Integer> policy() {
+        if (Boolean.getBoolean("gm.outlast")) {
+            return Map.of("outlastMillis", 10_000);
+        }
+        return seed % 2 == 0 ? Group.QUICK : Group.SEATED;
     }
 
     private void underFaults(Nemesis nemesis, LeadCheck lead, History history, Duration time)

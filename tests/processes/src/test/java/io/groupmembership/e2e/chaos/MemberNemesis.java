@@ -27,6 +27,9 @@ final class MemberNemesis {
         DRAIN,
         SELF_DRAIN,
         METADATA,
+        KEEP_DRAINED,
+        MOVE_LEAD,
+        EVICT,
         TERMINATE,
         KILL,
         PAUSE
@@ -92,6 +95,15 @@ final class MemberNemesis {
             case DRAIN -> amend(target.memberId(), "{\"drained\":true}");
             case SELF_DRAIN -> selfDrain(target);
             case METADATA -> amend(target.memberId(), "{\"metadata\":{\"strike\":\"" + strikes.size() + "\"}}");
+            case KEEP_DRAINED -> amend(target.memberId(), "{\"drained\":true,\"keep\":true}");
+            case MOVE_LEAD -> {
+                String heir = candidates
+                        .all()
+                        .get(random.nextInt(candidates.all().size()))
+                        .memberId();
+                send("POST", candidates.group().path() + "/leaders", "{\"memberId\":\"" + heir + "\"}", 200, 404, 409);
+            }
+            case EVICT -> send("DELETE", candidates.group().member(target.memberId()), "", 202, 404);
             case TERMINATE -> target.terminate();
             case KILL -> target.kill();
             case PAUSE -> target.pause();
@@ -120,10 +132,13 @@ final class MemberNemesis {
     }
 
     private void amend(String memberId, String json) throws InterruptedException {
-        Caller.Outcome outcome =
-                caller.write("POST", candidates.group().member(memberId), json.getBytes(StandardCharsets.UTF_8), TYPE);
+        send("POST", candidates.group().member(memberId), json, 200, 404);
+    }
+
+    private void send(String method, String path, String json, Integer... statuses) throws InterruptedException {
+        Caller.Outcome outcome = caller.write(method, path, json.getBytes(StandardCharsets.UTF_8), TYPE);
         if (outcome instanceof Caller.Outcome.Answered answer) {
-            KeyClient.expect(answer, 200, 404);
+            KeyClient.expect(answer, statuses);
         }
     }
 

@@ -101,4 +101,65 @@ class ChoosingIT {
         awaitWork(spare);
         assertThat(gm("shards", "active").out()).containsPattern("b +\\S+ +1 ").containsPattern("c +\\S+ +1 ");
     }
+
+    @Test
+    void theNextCopyStartsWithoutTheLeaseIfAnAgentIsKilled() throws Exception {
+        Group group = new Group(cluster, "killed").withPolicy(Group.PATIENT);
+        AgentProcess a = join("killed", "a", "--while-leader");
+        AgentProcess standby = join("killed", "b", "--while-leader");
+        AgentProcess c = join("killed", "c", "--while-leader");
+        awaitWork(a);
+
+        standby.signal(Signal.KILL);
+        a.signal(Signal.KILL);
+
+        awaitWork(c);
+        assertThat(group.awaitRemoval("a").path("reason").asText()).isEqualTo("crashed");
+        assertThat(gm("explain", "killed", "a").out()).contains("its agent was killed");
+    }
+
+    @Test
+    void aKilledAgentStaysIfItsStopCommandFailsUntilAPersonDeclaresItDead() throws Exception {
+        Group group = new Group(cluster, "declared").withPolicy(Map.of("intervalMillis", 2_000, "misses", 10));
+        AgentProcess a = join("declared", "a", "--while-leader", "--stop-command", "false");
+        AgentProcess b = join("declared", "b", "--while-leader");
+        awaitWork(a);
+        assertThat(gm("declare-dead", "declared", "a", "--yes").err())
+                .contains("a is not missing heartbeats, so it stays");
+
+        a.signal(Signal.KILL);
+        await().atMost(ProcessCluster.LIMIT)
+                .until(() -> gm("members", "declared").out(), out -> out.contains("silent"));
+
+        assertThat(gm("declare-dead", "declared", "a").err())
+                .contains("two copies run", "not confirmed: nothing was changed");
+        assertThat(gm("declare-dead", "declared", "a", "--yes").out()).endsWith("is removed from default/declared\n");
+        awaitWork(b);
+        assertThat(group.awaitRemoval("a").at("/probes/0/path").asText()).isEqualTo("person");
+    }
+
+    @Test
+    void aDrainOutlastsAnEvictionAndAKeptOneARestart() throws Exception {
+        Group group = new Group(cluster, "lasting").withPolicy(Group.QUICK);
+        AgentProcess a = join("lasting", "a", "--while-leader");
+        awaitWork(a);
+        long first = a.incarnation();
+        gm("drain", "lasting", "a", "--wait");
+
+        gm("leave", "lasting", "a");
+        a.incarnationAfter(first);
+
+        assertThat(group.view().at("/members/0/drained").asBoolean()).isTrue();
+        a.terminate();
+        a.exitStatus();
+        assertThat(gm("drain", "lasting", "a", "--keep").out())
+                .isEqualTo("a is not in default/lasting now. When it joins, it is drained\n");
+
+        AgentProcess again = join("lasting", "a", "--while-leader");
+
+        GmRun members = gm("members", "lasting");
+        assertThat(members.err()).contains("nobody leads", "drained until gm drain --undo: a\n");
+        gm("drain", "lasting", "a", "--undo");
+        awaitWork(again);
+    }
 }
