@@ -193,12 +193,12 @@ static int64_t watch_run(void) {
 
 void run_for_agent(int socket, char **command) {
     agent = socket;
-    int signals = events_open();
     if (!record_open(read_first_message()) || !close_inherited(agent)) {
         report("failed the launcher can't prepare its files: %s", strerror(errno));
         finish();
     }
     fcntl(agent, F_SETFD, FD_CLOEXEC);
+    int signals = events_open();
     const char *program = processes_find(command[0]);
     if (program == NULL) {
         report("failed %.200s: no such program, or it is not executable", command[0]);

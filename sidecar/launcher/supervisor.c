@@ -22,7 +22,7 @@
 struct record {
     _Atomic int64_t runs;
     // all zeros until the member has joined
-    char promised[24];
+    char promised[32];
     // the program and its arguments, each with a zero at its end
     char command[];
 };

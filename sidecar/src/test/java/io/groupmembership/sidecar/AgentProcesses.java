@@ -50,6 +50,14 @@ abstract class AgentProcesses {
         node.close();
     }
 
+    /** Its other child is the supervisor. */
+    static ProcessHandle launcherOf(Process agent) {
+        return agent.children()
+                .filter(child -> child.children().findAny().isPresent())
+                .findFirst()
+                .orElseThrow();
+    }
+
     Process agent(String... arguments) throws IOException {
         List<String> line = new ArrayList<>(prefix);
         line.addAll(List.of(

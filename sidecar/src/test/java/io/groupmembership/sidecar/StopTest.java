@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,11 +147,13 @@ class StopTest extends AgentProcesses {
     @ValueSource(strings = {"agent", "launcher", "nobody"})
     void theStopCommandRunsOnceWhoeverIsKilled(String victim) throws Exception {
         Process agent = leader("trap '' TERM; " + IDLE, "--stop-time=400ms", "--stop-command", "echo demoted");
-        List<ProcessHandle> run = agent.descendants().toList();
+        List<ProcessHandle> run = Stream.concat(
+                        Stream.of(launcherOf(agent)), launcherOf(agent).descendants())
+                .toList();
 
         switch (victim) {
             case "agent" -> agent.destroyForcibly();
-            case "launcher" -> agent.children().forEach(ProcessHandle::destroyForcibly);
+            case "launcher" -> launcherOf(agent).destroyForcibly();
             default -> signal(agent, "TERM");
         }
 
@@ -162,7 +165,7 @@ class StopTest extends AgentProcesses {
     @Test
     void aLauncherThatWasStoppedStillEndsTheCommand() throws Exception {
         Process agent = leader(IDLE);
-        long launcher = agent.children().findFirst().orElseThrow().pid();
+        long launcher = launcherOf(agent).pid();
         assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + launcher)
                         .start()
                         .waitFor())
@@ -171,7 +174,7 @@ class StopTest extends AgentProcesses {
         view(10, true);
 
         awaitGivenUp();
-        assertThat(agent.descendants()).isEmpty();
+        assertThat(ProcessHandle.of(launcher)).isEmpty();
     }
 
     @Test

@@ -184,7 +184,7 @@ class WhileLeaderTest extends AgentProcesses {
         lead();
         awaitProcesses(2);
 
-        agent.children().forEach(ProcessHandle::destroyForcibly);
+        launcherOf(agent).destroyForcibly();
 
         awaitAmendment(GIVE_UP);
         assertThat(commandProcesses()).isEmpty();

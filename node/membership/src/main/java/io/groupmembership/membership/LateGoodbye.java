@@ -6,16 +6,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The word that nothing relies on an instance's lease any more, although the application may still run. It comes from
+ * The word that nothing relies on a member's lease any more, although the application may still run. It comes from
  * the agent, or from the process that has outlived it. The member is removed at once, with the reason of its revocation,
  * or else as crashed.
  */
 public final class LateGoodbye {
     private LateGoodbye() {}
 
-    /** @param found the member with that id; another instance is not affected */
-    public static Optional<Command.Target> target(GroupKey group, Optional<Member> found, UUID instance) {
-        return found.filter(member -> member.spec().instance().equals(Optional.of(instance)))
+    /** @param found the member with that id; another instance or incarnation is not affected */
+    public static Optional<Command.Target> target(
+            GroupKey group, Optional<Member> found, UUID instance, long incarnation) {
+        return found.filter(member -> member.incarnation() == incarnation
+                        && member.spec().instance().equals(Optional.of(instance)))
                 .map(member -> new Command.Target(
                         group,
                         member.memberId(),

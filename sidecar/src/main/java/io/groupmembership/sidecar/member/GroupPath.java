@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.Leaving;
 import java.util.List;
 import java.util.UUID;
@@ -35,8 +36,9 @@ public record GroupPath(String namespace, String group, String memberId) {
     }
 
     /** An older node takes it for a withdrawal, which removes the member too. */
-    String lateGoodbye(UUID instance) {
-        return view() + "/members/" + memberId + "?instance=" + instance + "&fenced=true";
+    String lateGoodbye(LateGoodbyes.Promised promised) {
+        return view() + "/members/" + memberId + "?instance=" + promised.instance() + "&fenced="
+                + promised.incarnation();
     }
 
     String shards(long incarnation) {

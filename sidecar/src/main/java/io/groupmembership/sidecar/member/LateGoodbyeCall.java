@@ -9,9 +9,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
-/** Tells a node that nothing relies on an instance's lease any more. */
+/** Tells a node that nothing relies on a member's lease any more. */
 public record LateGoodbyeCall(NodeList nodes, GroupPath path) {
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(300);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
@@ -24,19 +23,19 @@ public record LateGoodbyeCall(NodeList nodes, GroupPath path) {
             clock.sleepUntil(promised.untilNanos());
         }
         long limitNanos = clock.nanos() + LIMIT.toNanos();
-        Optional<String> failure = send(promised.instance());
+        Optional<String> failure = send(promised);
         while (failure.isPresent() && clock.nanos() - limitNanos < 0) {
             Thread.sleep(PAUSE);
-            failure = send(promised.instance());
+            failure = send(promised);
         }
         return failure;
     }
 
-    Optional<String> send(UUID instance) {
+    Optional<String> send(Promised promised) {
         HttpCall call = nodes.call(nodes.current());
         try (call) {
             call.send(
-                    new NodeRequest("DELETE", path.lateGoodbye(instance), List.of(), null),
+                    new NodeRequest("DELETE", path.lateGoodbye(promised), List.of(), null),
                     CONNECT_LIMIT,
                     ANSWER_LIMIT);
             if (call.status() / 100 != 2) {

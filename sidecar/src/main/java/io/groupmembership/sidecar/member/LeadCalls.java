@@ -5,6 +5,7 @@ import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.Repeated;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,12 +35,12 @@ final class LeadCalls {
                         .lead()
                         .next()
                         .<Runnable>map(request -> () -> send(request))
-                        .or(() -> agent.goodbyes().next().map(instance -> () -> sayGoodbye(instance))))
+                        .or(() -> agent.goodbyes().next().map(promised -> () -> sayGoodbye(promised))))
                 .run();
     }
 
-    private void sayGoodbye(UUID instance) {
-        Optional<String> failure = new LateGoodbyeCall(nodes, path).send(instance);
+    private void sayGoodbye(LateGoodbyes.Promised promised) {
+        Optional<String> failure = new LateGoodbyeCall(nodes, path).send(promised);
         board.tell(agent -> agent.goodbyes().answered(failure));
     }
 

@@ -163,7 +163,9 @@ class Agent extends Client implements Life.Links, Remarks {
         } else if (!options.hasDeadlines()) {
             applications.add(new Application(simulation, this, kinds.get(random.nextInt(3)), true));
         }
-        if (options.hasDeadlines() || random.nextInt(3) == 0) {
+        // a supervisor waits for such a reader, which would hide what else it must wait for
+        boolean hasReader = options.hasDeadlines() && !simulation.plan.outlasts();
+        if (hasReader || random.nextInt(3) == 0) {
             Application.Kind kind = kinds.get(random.nextInt(options.hasCommand() ? 1 : 0, 3));
             applications.add(new Application(simulation, this, kind, options.isPod()));
         }

@@ -14,6 +14,7 @@ import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.GroupEvent;
 import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Repeated;
 import io.groupmembership.sidecar.rules.Self;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -298,7 +298,7 @@ final class AgentCalls {
         maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
-    private void sayLateGoodbye(UUID instance) {
+    private void sayLateGoodbye(LateGoodbyes.Promised promised) {
         Node at = node;
         AtomicBoolean over = new AtomicBoolean();
         Consumer<Optional<String>> finish = failure -> {
@@ -312,18 +312,23 @@ final class AgentCalls {
                 simulation,
                 agent,
                 at,
-                instance,
+                promised,
                 () -> world.message(at.place, agent.place, agent, () -> finish.accept(Optional.empty())));
-        maybeAgainLater(() -> sayLateGoodbye(simulation, agent, anyNode(), instance, () -> {}));
+        maybeAgainLater(() -> sayLateGoodbye(simulation, agent, anyNode(), promised, () -> {}));
     }
 
     /** From the machine of this agent. */
-    static void sayLateGoodbye(Simulation simulation, Agent from, Node at, UUID instance, Runnable answer) {
+    static void sayLateGoodbye(
+            Simulation simulation, Agent from, Node at, LateGoodbyes.Promised promised, Runnable answer) {
         simulation.world.tell(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
-        simulation.checks.saidFenced(from, instance);
+        simulation.checks.saidFenced(from, promised.instance());
         simulation.world.message(from.place, at.place, at, () -> {
             if (at.isUpToDate()) {
-                LateGoodbye.target(from.group, at.state.member(from.group, from.memberId), instance)
+                LateGoodbye.target(
+                                from.group,
+                                at.state.member(from.group, from.memberId),
+                                promised.instance(),
+                                promised.incarnation())
                         .ifPresentOrElse(
                                 target -> simulation.raft.propose(at, new Command.Remove(List.of(target)), result -> {
                                     if (result.equals(new Result.Removed(1))) {

@@ -148,7 +148,11 @@ final class LeadFaults extends Faults {
     }
 
     private void anApplication(Consumer<Application> what) {
-        anAgent(agent -> what.accept(agent.applications.get(oneOf(agent.applications.size()))));
+        anAgent(agent -> {
+            if (!agent.applications.isEmpty()) {
+                what.accept(agent.applications.get(oneOf(agent.applications.size())));
+            }
+        });
     }
 
     void pauseApplication() {

@@ -120,8 +120,9 @@ final class OutlastFaults extends Faults {
         return simulation.successionNanos() == 0
                 && state.groups().stream()
                         .flatMap(group -> state.view(group.group()).orElseThrow().members().stream())
-                        .allMatch(member ->
-                                member.revocation() == null && agentOf(member).isPresent());
+                        .allMatch(member -> member.revocation() == null
+                                && !member.eligibility().yields()
+                                && agentOf(member).isPresent());
     }
 
     private void expectEnd(String what, Member member, long nanos, Predicate<Member> isUnchanged) {

@@ -78,7 +78,9 @@ class OutlastSimulationTest {
                             @Override
                             protected Promised afterLease() {
                                 return new Promised(
-                                        agent.now().instance(), agent.now().atNanos());
+                                        agent.now().instance(),
+                                        agent.now().incarnation(),
+                                        agent.now().atNanos());
                             }
                         };
                     }

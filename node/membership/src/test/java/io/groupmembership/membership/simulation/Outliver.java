@@ -2,7 +2,6 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Has an agent's record of its promises, and outlives it. On a machine it follows {@code supervisor.c}. In a pod it is the
@@ -59,7 +58,9 @@ final class Outliver extends Actor {
     /** What the next sidecar of the pod finds. */
     Optional<Promised> forSuccessor() {
         return switch (mistake) {
-            case GOES_BY_THE_NAME -> record.or(() -> Optional.of(new Promised(agent.instance, agent.clockNow())));
+            case GOES_BY_THE_NAME ->
+                record.or(() -> Optional.of(
+                        new Promised(agent.instance, agent.state.now().incarnation(), agent.clockNow())));
             case STAYS_SILENT -> Optional.empty();
             default -> record;
         };
@@ -93,15 +94,15 @@ final class Outliver extends Actor {
                         Math.max(
                                 world.now() + world.between(0, JAVA_START_NANOS),
                                 clock.trueTimeOf(promised.untilNanos()) + 1),
-                        () -> send(promised.instance(), 5)));
+                        () -> send(promised, 5)));
     }
 
-    private void send(UUID instance, int tries) {
+    private void send(Promised promised, int tries) {
         Node node =
                 simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
-        AgentCalls.sayLateGoodbye(simulation, agent, node, instance, () -> {});
+        AgentCalls.sayLateGoodbye(simulation, agent, node, promised, () -> {});
         if (tries > 1) {
-            world.timer(this, world.now() + World.SECOND / 2, () -> send(instance, tries - 1));
+            world.timer(this, world.now() + World.SECOND / 2, () -> send(promised, tries - 1));
         }
     }
 }

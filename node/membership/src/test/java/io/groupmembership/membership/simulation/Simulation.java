@@ -187,7 +187,8 @@ final class Simulation {
 
     /** Whether all has been well for so long that nobody may be removed by mistake any more. */
     boolean isCalm() {
-        return healed && world.now() > FAULTS_NANOS + SETTLED_NANOS;
+        long settledNanos = plan.outlasts() ? OutlastFaults.SETTLED_NANOS - 1 + successionNanos() : SETTLED_NANOS;
+        return healed && world.now() > FAULTS_NANOS + settledNanos;
     }
 
     /** Whether another fault would take the majority away that is to stay up while faults last. */

@@ -100,7 +100,7 @@ class LastingDrainTest {
         MemberSpec first = agent("a", 1);
         long a = cluster.in(PAYMENTS, first);
         cluster.apply(amend("a", new Amendment.Drained(true)));
-        cluster.apply(cluster.ended(PAYMENTS, "a"));
+        cluster.apply(TestCluster.remove(TestCluster.target(PAYMENTS, cluster.member(PAYMENTS, "a"))));
         cluster.in(PAYMENTS, agent("b", 1));
 
         assertThat(cluster.state()

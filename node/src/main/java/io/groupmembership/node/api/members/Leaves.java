@@ -59,13 +59,16 @@ class Leaves {
             throw Problems.invalidParameter("revoke", "can't be combined with incarnation or instance");
         }
         Evidence evidence = evidence(http, incarnation);
-        if (QueryParameters.isTrue(http, "fenced")) {
-            UUID fenced = instance.orElseThrow(() -> Problems.invalidParameter("instance", "is required with fenced"));
+        OptionalLong fenced = Incarnations.parse(http, "fenced");
+        if (fenced.isPresent()) {
+            UUID ended = instance.orElseThrow(() -> Problems.invalidParameter("instance", "is required with fenced"));
             return ends.remove(
                             http,
                             group,
-                            state -> LateGoodbye.target(group, state.member(group, memberId), fenced).stream()
-                                    .toList())
+                            state ->
+                                    LateGoodbye.target(group, state.member(group, memberId), ended, fenced.getAsLong())
+                                            .stream()
+                                            .toList())
                     .thenApply(_ -> Response.noContent().build());
         }
         Function<Command, CompletableFuture<Result>> propose = command -> writes.propose(

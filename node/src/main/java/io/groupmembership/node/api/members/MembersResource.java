@@ -243,10 +243,9 @@ public class MembersResource {
     @Parameter(
             name = "fenced",
             in = ParameterIn.QUERY,
-            description =
-                    "With `instance`: its agent has ended or was revoked, and nothing relies on its lease any more."
-                            + " It is removed at once, as crashed or with the reason of its revocation. The answer is 204",
-            schema = @Schema(type = SchemaType.BOOLEAN))
+            description = "With `instance`: the incarnation on whose lease nothing relies any more."
+                    + " It is removed at once, as crashed or with the reason of its revocation. The answer is 204",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
     @APIResponse(
             responseCode = "200",
             description = "The membership has ended; the view is the first without it",

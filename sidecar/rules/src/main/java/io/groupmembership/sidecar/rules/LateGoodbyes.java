@@ -22,8 +22,8 @@ public class LateGoodbyes {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** Nothing relies on the lease of this instance after this time, apart from the agent's commands. */
-    public record Promised(UUID instance, long untilNanos) {}
+    /** Nothing relies on the lease of this membership after this time, apart from the agent's commands. */
+    public record Promised(UUID instance, long incarnation, long untilNanos) {}
 
     private final AgentState agent;
     private final Lane lane;
@@ -55,7 +55,7 @@ public class LateGoodbyes {
     void admitted() {
         ofPredecessor = Optional.empty();
         pending = Optional.empty();
-        set(new Promised(agent.now().instance(), agent.agenda.now()));
+        set(new Promised(agent.now().instance(), agent.now().incarnation(), agent.agenda.now()));
     }
 
     void groupOutlasts() {
@@ -85,7 +85,8 @@ public class LateGoodbyes {
     protected Promised afterLease() {
         Self self = agent.now();
         Long endsNanos = self.leaseEndsNanos();
-        return new Promised(self.instance(), endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS);
+        return new Promised(
+                self.instance(), self.incarnation(), endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS);
     }
 
     // ---- the goodbye
@@ -105,8 +106,8 @@ public class LateGoodbyes {
         return pending.isPresent();
     }
 
-    /** The instance to say goodbye for now. Report the result to {@link #answered}. */
-    public Optional<UUID> next() {
+    /** The membership to say goodbye for now. Report the result to {@link #answered}. */
+    public Optional<Promised> next() {
         if (pending.isEmpty()
                 || !agent.agenda.hasReached(pending.get().untilNanos)
                 || !agent.commands().haveStopped()
@@ -115,7 +116,7 @@ public class LateGoodbyes {
         }
         sent = pending;
         agent.life().stopAnswering();
-        return lane.begin(sent.map(Promised::instance));
+        return lane.begin(sent);
     }
 
     /** @param failure empty if a node has taken it */

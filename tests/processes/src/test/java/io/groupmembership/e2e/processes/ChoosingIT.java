@@ -5,11 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.protocol.client.Shards;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -161,5 +166,30 @@ class ChoosingIT {
         assertThat(members.err()).contains("nobody leads", "drained until gm drain --undo: a\n");
         gm("drain", "lasting", "a", "--undo");
         awaitWork(again);
+    }
+
+    @Test
+    void aJavaApplicationTakesNoMoreShardsThanItAsksFor() throws Exception {
+        new Group(cluster, "few").withPolicy(Group.PATIENT);
+        gm("shards", "few", "--count", "4");
+        String api = "127.0.0.1:" + FreePorts.next();
+        AgentProcess.join(directory, cluster.urls(), "few", "a", "--listen", api)
+                .incarnation();
+        Set<Integer> started = ConcurrentHashMap.newKeySet();
+
+        try (Shards _ = Shards.of(URI.create("http://" + api), 1, new Shards.Handler() {
+            @Override
+            public void start(int shard, long token) {
+                started.add(shard);
+            }
+
+            @Override
+            public void stop(int shard) {}
+        })) {
+            await().atMost(ProcessCluster.LIMIT).until(() -> !started.isEmpty());
+
+            assertThat(gm("shards", "few").out()).containsPattern("a +\\S+ +1 ");
+            assertThat(started).hasSize(1);
+        }
     }
 }
