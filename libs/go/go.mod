@@ -1,0 +1,3 @@
+module groupmembership
+
+go 1.25

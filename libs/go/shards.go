@@ -1,0 +1,132 @@
+package groupmembership
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const maxShards = 65_536
+
+// ShardOf returns the shard of a key, in a group with that many shards. It panics unless count is 1 to 65,536.
+func ShardOf(key string, count int) int {
+	if count < 1 || count > maxShards {
+		panic(fmt.Sprintf("groupmembership: count must be 1 to %d, not %d", maxShards, count))
+	}
+	sum := sha256.Sum256([]byte(key))
+	return int(binary.BigEndian.Uint32(sum[:]) % uint32(count))
+}
+
+// Shards takes this member's share of the shards. An agent gives them to one [Shards.Run] at a time. The zero value is
+// ready for use, and safe for several goroutines.
+type Shards struct {
+	Agent string // the agent's URL
+	Max   int    // how many shards this process takes at most; 0 for no limit
+
+	running atomic.Pointer[holder]
+}
+
+// Run calls work for each shard that this process gets, until ctx is cancelled. It ends like [Lease.Run].
+func (s *Shards) Run(ctx context.Context, work Work) error {
+	if s.Max < 0 || s.Max > maxShards {
+		return fmt.Errorf("the limit of shards must be 1 to %d, or 0 for none, not %d", maxShards, s.Max)
+	}
+	if work == nil {
+		return errors.New("work is required")
+	}
+	h, err := newHolder(s.Agent, "/v1/shards", work)
+	if err != nil {
+		return err
+	}
+	calls := &shardCalls{holder: h, capacity: cmp.Or(s.Max, maxShards), done: "0"}
+	return h.run(ctx, &s.running, calls.ask, calls.acknowledge)
+}
+
+// Token returns the shard's fencing token if this process owns it now. It does no I/O.
+func (s *Shards) Token(shard int) (token int64, owns bool) {
+	return tokenOf(s.running.Load().validTerm(shard))
+}
+
+// TokenOf is [Shards.Token] for the shard of a key.
+func (s *Shards) TokenOf(key string) (token int64, owns bool) {
+	if h := s.running.Load(); h != nil {
+		if count := h.latest.Load().shardCount; count > 0 {
+			if term := h.validTerm(ShardOf(key, count)); term != nil && term.ShardCount == count {
+				return term.Token, true
+			}
+		}
+	}
+	return 0, false
+}
+
+type shardsAnswer struct {
+	Version                int64 `json:",string"`
+	Count                  int
+	LeaseEndsBoottimeNanos int64
+	Clock                  string
+	Shards                 []struct {
+		Shard int
+		Token int64
+	}
+}
+
+type shardCalls struct {
+	holder   *holder
+	capacity int
+
+	mu      sync.Mutex
+	version int64 // of the holder's latest answer
+	done    string
+}
+
+func (c *shardCalls) ask(ctx context.Context) error {
+	for after := ""; ; {
+		version, err := c.request(ctx, after, longLimit)
+		if err != nil {
+			return err
+		}
+		after = fmt.Sprint("&after=", version)
+	}
+}
+
+func (c *shardCalls) acknowledge(receipt string) {
+	c.mu.Lock()
+	c.done = receipt
+	c.mu.Unlock()
+	// if this fails, the next request of ask has the receipt too
+	_, _ = c.request(context.Background(), "", shortLimit)
+}
+
+func (c *shardCalls) request(ctx context.Context, after string, limit time.Duration) (version int64, err error) {
+	h := c.holder
+	c.mu.Lock()
+	target := fmt.Sprintf("%s%s&capacity=%d&done=%s%s", h.target, h.started, c.capacity, c.done, after)
+	c.mu.Unlock()
+	err = request(ctx, h.agent, "POST", target, limit, func(one shardsAnswer) error {
+		version = one.Version
+		return c.take(one)
+	})
+	return version, err
+}
+
+func (c *shardCalls) take(one shardsAnswer) error {
+	next := &answer{map[int]int64{}, one.LeaseEndsBoottimeNanos, one.Count, strconv.FormatInt(one.Version, 10)}
+	for _, grant := range one.Shards {
+		next.tokens[grant.Shard] = grant.Token
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	// the answers to two requests may overtake each other
+	if cmp.Or(cmp.Compare(one.Version, c.version), cmp.Compare(next.endsNanos, c.holder.latest.Load().endsNanos)) <= 0 {
+		return nil
+	}
+	c.version = one.Version
+	return c.holder.take(next, one.Clock)
+}

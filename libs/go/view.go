@@ -1,0 +1,45 @@
+package groupmembership
+
+import (
+	"context"
+	"encoding/json"
+)
+
+// A View has the members of a group, in the order of their joins. It may be behind, so only a [Lease] tells who may lead.
+type View struct {
+	Namespace string   `json:"namespace"`
+	Group     string   `json:"group"`
+	Number    int64    `json:"view"`
+	Leader    string   `json:"leader"` // a member's ID; empty if nobody leads
+	Members   []Member `json:"members"`
+}
+
+// A Member is in a view. Give it no new work if it is drained, or not ready.
+type Member struct {
+	ID          string            `json:"memberId"`
+	Address     string            `json:"address"`
+	Incarnation int64             `json:"incarnation"`
+	Drained     bool              `json:"drained"`
+	Ready       bool              `json:"ready"`
+	Metadata    map[string]string `json:"metadata"`
+}
+
+// UnmarshalJSON sets Ready unless the JSON says otherwise, because the nodes omit usual values.
+func (m *Member) UnmarshalJSON(data []byte) error {
+	type plain Member
+	*m = Member{Ready: true}
+	return json.Unmarshal(data, (*plain)(m))
+}
+
+// ReadView reads the view of the agent's group.
+func ReadView(ctx context.Context, agentURL string) (view View, err error) {
+	a, err := findAgent(agentURL)
+	if err != nil {
+		return view, err
+	}
+	err = request(ctx, a, "GET", "/v1/view", longLimit, func(one View) error {
+		view = one
+		return nil
+	})
+	return view, err
+}
