@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,29 +54,32 @@ class GuidesIT {
     @Test
     void aPythonProgramKnowsWhetherItLeads() throws Exception {
         Path page = DOCS.resolve("python.md");
-        assertThat(Files.readAllLines(ManualFile.save(page, "lease.py", directory)))
-                .hasSizeLessThan(50);
-        ManualFile.save(page, "worker.py", directory);
+        install(page, Toolchains.pipSettings(), "worker.py", "indexer.py");
 
-        leadsAndStops(page, "snakes", "python3 worker.py");
+        leadsAndStops(page, "snakes", "venv/bin/python worker.py");
+        type(page, "Own shards");
     }
 
     @Test
     void aGoProgramKnowsWhetherItLeads() throws Exception {
         Path page = DOCS.resolve("go.md");
-        Path lease = ManualFile.save(page, "lease.go", directory);
-        Path worker = ManualFile.save(page, "worker.go", directory);
-        assertThat(Files.readAllLines(lease)).hasSizeLessThan(50);
-        assertThat(Tool.status(
-                        "go",
-                        "build",
-                        "-o",
-                        directory.resolve("worker").toString(),
-                        worker.toString(),
-                        lease.toString()))
-                .isZero();
+        install(page, Map.of(), "worker.go", "indexer/main.go");
+        Toolchains.run(directory, "go", "build", "-o", "index", "./indexer");
 
         leadsAndStops(page, "gophers", "./worker");
+        type(page, "Own shards");
+    }
+
+    /** Saves the guide's programs, and installs the package from its path. That may take too long for a terminal. */
+    private static void install(Path page, Map<String, String> settings, String... programs) throws Exception {
+        for (String program : programs) {
+            assertThat(Files.readAllLines(ManualFile.save(page, program, directory)))
+                    .hasSizeLessThan(30);
+        }
+        for (ManualCommand command : ManualCommand.below(page, "Install").getFirst()) {
+            String text = command.text().replace("/path/to/checkout", Home.PATH.toString());
+            Toolchains.run(directory, settings, "bash", "-c", text);
+        }
     }
 
     /** First as the guide says. Then the agent freezes, so that only the program's own clock can end its lead. */

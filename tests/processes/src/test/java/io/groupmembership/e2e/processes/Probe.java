@@ -1,0 +1,126 @@
+package io.groupmembership.e2e.processes;
+
+import io.groupmembership.client.MembershipClient;
+import io.groupmembership.protocol.ShardHash;
+import io.groupmembership.protocol.api.Member;
+import io.groupmembership.protocol.api.View;
+import io.groupmembership.protocol.client.Lease;
+import io.groupmembership.protocol.client.Shards;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The application of the scenarios, in Java. Its twins in Python and Go are in {@code tests/libraries}.
+ *
+ * <p>The arguments are a {@link ProbeProcess.Kind}, a {@link ProbeProcess.Manner}, the most shards, and the group. It
+ * prints {@code ready}, and for its work {@code start SHARD TOKEN}, {@code stopping SHARD} and {@code stopped SHARD}.
+ * The lead is shard 0. It reads these commands, and ends with its input:
+ *
+ * <ul>
+ *   <li>{@code release} lets one held stop end.
+ *   <li>{@code close} closes the library's object, and then prints {@code closed}.
+ *   <li>{@code token SHARD} and {@code key KEY} print {@code = TOKEN}, which is 0 if there is none.
+ *   <li>{@code hash COUNT KEY} prints {@code = SHARD}.
+ *   <li>{@code view} prints {@code =} and the view, or {@code = error: MESSAGE}.
+ * </ul>
+ */
+final class Probe implements Lease.Listener, Shards.Handler {
+    private final Semaphore released = new Semaphore(0);
+    private final String manner;
+
+    private Probe(String manner) {
+        this.manner = manner;
+    }
+
+    static void main(String[] arguments) throws IOException, InterruptedException {
+        MembershipClient client = MembershipClient.create();
+        Probe probe = new Probe(arguments[1]);
+        AutoCloseable holder = switch (arguments[0]) {
+            case "shards" -> Shards.of(client.agent().orElseThrow(), Integer.parseInt(arguments[2]), probe);
+            case "lead" -> client.lease(probe);
+            default -> client.lease();
+        };
+        System.out.println("ready");
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+            String[] words = line.split(" ", -1);
+            switch (words[0]) {
+                case "release" -> probe.released.release();
+                case "close" -> Thread.ofPlatform().daemon().start(() -> close(holder));
+                case "view" -> System.out.println("= " + view(client, arguments[3]));
+                case "hash" -> System.out.println("= " + ShardHash.shardOf(words[2], Integer.parseInt(words[1])));
+                default -> System.out.println("= " + token(holder, words[0], words[1]));
+            }
+        }
+    }
+
+    private static long token(AutoCloseable holder, String command, String argument) {
+        if (holder instanceof Shards shards) {
+            return (command.equals("key") ? shards.tokenOf(argument) : shards.token(Integer.parseInt(argument)))
+                    .orElse(0);
+        }
+        return ((Lease) holder).leadership().orElse(0L);
+    }
+
+    private static void close(AutoCloseable holder) {
+        try {
+            holder.close();
+            System.out.println("closed");
+        } catch (Exception e) {
+            System.out.println("closed: " + e);
+        }
+    }
+
+    private static String view(MembershipClient client, String group) throws InterruptedException {
+        View view;
+        try {
+            view = client.view(group).orElseThrow();
+        } catch (IOException e) {
+            return "error: " + e;
+        }
+        StringBuilder text = new StringBuilder("%s/%s %d %s"
+                .formatted(view.namespace(), view.group(), view.view(), Objects.toString(view.leader(), "-")));
+        for (Member one : view.members()) {
+            text.append(" %s,%s,%d,%d,%d,%s"
+                    .formatted(
+                            one.memberId(),
+                            one.address(),
+                            one.incarnation(),
+                            one.isDrained() ? 1 : 0,
+                            Boolean.FALSE.equals(one.ready()) ? 0 : 1,
+                            one.metadata().getOrDefault("zone", "")));
+        }
+        return text.toString();
+    }
+
+    @Override
+    public void gained(long token) {
+        start(0, token);
+    }
+
+    @Override
+    public void lost(long token) {
+        stop(0);
+    }
+
+    @Override
+    public void start(int shard, long token) {
+        System.out.println("start " + shard + " " + token);
+    }
+
+    @Override
+    public void stop(int shard) {
+        System.out.println("stopping " + shard);
+        if (manner.equals("failing")) {
+            throw new IllegalStateException("the work can't be stopped");
+        }
+        if (manner.equals("held")) {
+            released.acquireUninterruptibly();
+        }
+        System.out.println("stopped " + shard);
+    }
+}
