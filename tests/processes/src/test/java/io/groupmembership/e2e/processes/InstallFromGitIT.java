@@ -2,6 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.ManualFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,10 +63,12 @@ class InstallFromGitIT {
         Path page = Home.PATH.resolve("docs/go.md");
         ManualFile.save(page, "worker.go", application);
         Toolchains.run(application, "go", "mod", "init", "worker");
-        // git may only read files, and neither it nor Go may change the user's settings and caches
+        // Go insists on https, which git translates. Neither may reach a network, or change the user's settings
         Map<String, String> settings = Map.of(
                 "GIT_ALLOW_PROTOCOL",
-                "file",
+                "file:https",
+                "https_proxy",
+                "http://127.0.0.1:" + FreePorts.next(),
                 "GIT_CONFIG_GLOBAL",
                 application.resolve(".gitconfig").toString(),
                 "GOMODCACHE",

@@ -31,6 +31,12 @@ class LanguageCasesIT extends Scenarios {
     private static final int MAX_STREAMS = 32;
 
     @ParameterizedTest
+    @EnumSource(names = {"LEAD", "SHARDS"})
+    void javaHandsOverAsTheOthersDo(Kind kind) throws Exception {
+        handOverAndBack(Language.JAVA, kind);
+    }
+
+    @ParameterizedTest
     @MethodSource("languagesAndKinds")
     void workOutlastsRenewalsButNotTheLeaseOfAFrozenAgent(Language language, Kind kind) throws Exception {
         // longer than QUICK, because a busy machine must not end the first term

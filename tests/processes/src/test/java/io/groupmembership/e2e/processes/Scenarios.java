@@ -115,6 +115,30 @@ abstract class Scenarios {
         return application;
     }
 
+    /** The one scenario that runs at every landing. */
+    void handOverAndBack(Language language, Kind kind) throws IOException, InterruptedException {
+        createGroup(ENDLESS);
+        ProbeProcess a = join("a", language, kind, Manner.HELD).probe();
+        long first = a.awaitStart(1);
+        assertThat(a.token()).isEqualTo(first);
+        ProbeProcess b = join("b", language, kind, Manner.CLEAN).probe();
+
+        drain("a", true);
+
+        a.awaitLine("stopping", 1);
+        assertThat(a.token()).isZero();
+        assertStandsBy(b);
+        a.tell("release");
+        long second = b.awaitStart(1);
+        assertThat(second).isGreaterThan(first).isEqualTo(b.token());
+
+        drain("a", false);
+        drain("b", true);
+
+        assertThat(a.awaitStart(2)).isGreaterThan(second);
+        assertThat(b.lines("stopped")).hasSize(1);
+    }
+
     /** A wrong acknowledgement would start it within some hundredths of a second. */
     static void assertStandsBy(ProbeProcess probe) {
         await("the next member stands by")
