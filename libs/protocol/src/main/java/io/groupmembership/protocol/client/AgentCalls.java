@@ -39,9 +39,9 @@ final class AgentCalls {
      * @param answers returns whether it wants more
      */
     void follow(Predicate<String> answers) throws IOException {
-        if (!read("watch=true&" + reader + started, answers)) {
-            // the agent has no room for another stream
-            read("watch=false" + started, answers);
+        // the second request is for an agent that has no room for another stream
+        if (!read("watch=true&" + reader + started, answers) && !read("watch=false" + started, answers)) {
+            throw new IOException("the request was refused: is this the local API of an agent?");
         }
     }
 
@@ -121,6 +121,11 @@ final class AgentCalls {
         connection.setReadTimeout(limitMillis);
         connection.setUseCaches(false);
         return connection;
+    }
+
+    @Override
+    public String toString() {
+        return agent.toString();
     }
 
     private static String text(InputStream in) throws IOException {

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,6 +21,8 @@ final class LeadCallbacks {
     private final LongSupplier leading;
     private final Thread thread;
     private final Semaphore news = new Semaphore(0);
+    /** The calls of {@link Lease#runIfLeader} that have not returned. */
+    private final AtomicInteger tasks = new AtomicInteger();
 
     /** The token of the last call of {@code gained}, until {@code lost} is called; otherwise 0. */
     private volatile long announced;
@@ -48,13 +51,23 @@ final class LeadCallbacks {
         return announced == token;
     }
 
+    void taskBegins() {
+        tasks.incrementAndGet();
+    }
+
+    void taskEnds() {
+        if (tasks.decrementAndGet() == 0 && (closed || !receipt.isEmpty())) {
+            news.release();
+        }
+    }
+
     /** Call this after {@code leading} has changed. */
     void changed(String newReceipt) {
         receipt = newReceipt;
         news.release();
     }
 
-    /** Call this once {@code leading} is 0 for good. Waits for the last callback, but no longer than the limit. */
+    /** Call this once {@code leading} is 0 for good. Waits for the last callback and task, but no longer than the limit. */
     void close(Duration limit) {
         closed = true;
         news.release();
@@ -68,7 +81,7 @@ final class LeadCallbacks {
     }
 
     private void run() {
-        while (!closed || announced != 0) {
+        while (!closed || announced != 0 || tasks.get() > 0) {
             if (!step()) {
                 awaitNews();
             }
@@ -89,7 +102,7 @@ final class LeadCallbacks {
             failed = !call(() -> listener.lost(before));
             return true;
         }
-        if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed) {
+        if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed && tasks.get() == 0) {
             acknowledged = wanted;
             agent.acknowledge(wanted);
             return true;

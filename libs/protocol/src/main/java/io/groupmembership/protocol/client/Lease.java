@@ -3,6 +3,7 @@ package io.groupmembership.protocol.client;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,6 +39,8 @@ import java.util.Optional;
  * second early. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Lease.class.getName());
+
     /** Between two requests to an agent that is older, or has ended its stream. */
     private static final Duration REFRESH = Duration.ofMillis(500);
 
@@ -47,6 +50,15 @@ public final class Lease implements AutoCloseable {
      * Is told when this process gains and loses the lead. The calls alternate, on one thread that belongs to the lease.
      */
     public interface Listener {
+        /** For an application that acts as the leader only inside {@link #runIfLeader}. */
+        Listener NONE = new Listener() {
+            @Override
+            public void gained(long token) {}
+
+            @Override
+            public void lost(long token) {}
+        };
+
         /** This process leads. Start the leader's work on another thread, and return. */
         void gained(long token);
 
@@ -56,6 +68,13 @@ public final class Lease implements AutoCloseable {
          * this throws an exception, the next member waits for the end of the lease.
          */
         void lost(long token);
+    }
+
+    /** Work for {@link #runIfLeader}. */
+    @FunctionalInterface
+    public interface Task<E extends Throwable> {
+        /** @param token the fencing token */
+        void run(long token) throws E;
     }
 
     /** @param endsNanos by the boot clock */
@@ -79,6 +98,8 @@ public final class Lease implements AutoCloseable {
     private volatile boolean closed;
     /** Used only by the refreshing thread. */
     private boolean hasLed;
+    /** Whether the agent's silence has been logged. Used only by the refreshing thread. */
+    private boolean warned;
 
     private Lease(URI agent, Optional<Listener> listener) {
         BootClock bootClock = BootClock.system();
@@ -127,6 +148,29 @@ public final class Lease implements AutoCloseable {
         return token != 0 && announced ? Optional.of(token) : Optional.empty();
     }
 
+    /**
+     * Runs the task on this thread if this process leads. A planned handover and {@link #close} wait for the task, but
+     * only for the rest of the lease. Nothing interrupts a task that takes longer: it runs beside the next leader.
+     *
+     * @return whether the task has run
+     * @throws IllegalStateException if this lease has no listener; {@link Listener#NONE} is enough
+     */
+    public <E extends Throwable> boolean runIfLeader(Task<E> task) throws E {
+        LeadCallbacks handover = callbacks.orElseThrow(
+                () -> new IllegalStateException("runIfLeader needs a lease with a listener: use Lease.Listener.NONE"));
+        // counted before the check, so that a handover sees the task or the task sees the handover
+        handover.taskBegins();
+        try {
+            Optional<Long> token = leadership();
+            if (token.isPresent()) {
+                task.run(token.get());
+            }
+            return token.isPresent();
+        } finally {
+            handover.taskEnds();
+        }
+    }
+
     private long leadingToken() {
         Term current = term;
         Term given = drained;
@@ -164,6 +208,10 @@ public final class Lease implements AutoCloseable {
                 agent.follow(this::take);
             } catch (IOException e) {
                 // if the agent does not answer, the lease is neither extended nor ended
+                if (!warned && !closed) {
+                    warned = true;
+                    LOG.log(Level.WARNING, "can't renew the lease at " + agent + ", trying again: " + e);
+                }
             }
             try {
                 Thread.sleep(REFRESH.toMillis());
@@ -175,6 +223,7 @@ public final class Lease implements AutoCloseable {
 
     /** Returns whether more answers are wanted. */
     private boolean take(String json) {
+        warned = false;
         Term next = SelfAnswer.read(json)
                 .filter(SelfAnswer::isMember)
                 .filter(self -> comparable && BootClock.Source.isShared(self.clock()))
