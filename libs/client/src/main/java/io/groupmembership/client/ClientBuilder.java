@@ -74,7 +74,7 @@ public final class ClientBuilder {
         return servers(urls == null ? null : urls.stream().map(URI::toString).collect(Collectors.joining(",")));
     }
 
-    /** The local API of this process's agent. A lease needs it, also if there are servers. */
+    /** The local API of this process's agent. A lease needs it, also if there are servers. In a pod, the default is the sidecar. */
     public ClientBuilder agent(@Nullable String url) {
         return set(Setting.AGENT, url);
     }
@@ -127,7 +127,10 @@ public final class ClientBuilder {
         Optional<String> urls = value(Setting.SERVERS);
         if (urls.isPresent()) {
             Servers nodes = Servers.of(nodeUrls(urls.get()), http(), token());
-            return new MembershipClient(nodes, false, agent, Optional.of(namespace.orElse("default")), limit);
+            // a member leads whether or not its application listens, so a pod must find its sidecar
+            boolean inPod = environment.containsKey("KUBERNETES_SERVICE_HOST");
+            Optional<URI> own = agent.or(() -> inPod ? Optional.of(SIDECAR) : Optional.empty());
+            return new MembershipClient(nodes, own, Optional.of(namespace.orElse("default")), limit);
         }
         for (Setting setting : List.of(Setting.CA, Setting.CERTIFICATE, Setting.KEY, Setting.TOKEN_FILE)) {
             if (given.containsKey(setting)) {
@@ -135,7 +138,7 @@ public final class ClientBuilder {
             }
         }
         URI url = agent.orElse(SIDECAR);
-        return new MembershipClient(Servers.ofAgent(url), true, Optional.of(url), namespace, limit);
+        return new MembershipClient(Servers.ofAgent(url), Optional.of(url), namespace, limit);
     }
 
     /** The environment describes one cluster. Its credentials must not go to servers that were set here. */

@@ -1,6 +1,5 @@
 package io.groupmembership.client;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Failure;
@@ -12,16 +11,12 @@ import io.groupmembership.protocol.events.EventStream;
 import io.groupmembership.protocol.events.EventStream.Event;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -50,21 +45,15 @@ public final class GroupWatch implements AutoCloseable {
             .build();
     private static final System.Logger LOG = System.getLogger(GroupWatch.class.getName());
 
-    /** Between two warnings about one outage. */
-    private static final Duration QUIET = Duration.ofMinutes(1);
-
-    private final String name;
-    private final int servers;
+    private final StreamProblem problem;
     private final NodeStream stream;
     private final Thread follower;
     private final List<ViewListener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable View view;
     private long received;
-    private volatile Optional<String> problem = Optional.empty();
 
     private GroupWatch(Servers servers, String path, String name) {
-        this.name = name;
-        this.servers = Set.copyOf(servers.urls()).size();
+        this.problem = new StreamProblem(LOG, name, servers);
         this.stream = servers.stream(path);
         this.follower = new Thread(this::follow, "watch of " + name);
         follower.setDaemon(true);
@@ -111,7 +100,7 @@ public final class GroupWatch implements AutoCloseable {
         for (long left = limit.toMillis(); view == null; left = (endNanos - System.nanoTime()) / 1_000_000) {
             if (left <= 0) {
                 throw new TimeoutException("no view arrived within " + limit
-                        + problem.map(why -> ": " + why).orElse(""));
+                        + problem().map(why -> ": " + why).orElse(""));
             }
             wait(left);
         }
@@ -120,7 +109,7 @@ public final class GroupWatch implements AutoCloseable {
 
     /** Why no server serves the stream, once all have failed; empty again as soon as one does. */
     public Optional<String> problem() {
-        return problem;
+        return problem.get();
     }
 
     /** The leader; empty if there is none, or if no view has arrived yet. */
@@ -161,14 +150,6 @@ public final class GroupWatch implements AutoCloseable {
     private final class Reader implements NodeStream.Reader {
         private final KnownView known = new KnownView();
 
-        /** Why each server has failed since a stream last worked. */
-        private final Map<URI, String> failures = new LinkedHashMap<>();
-
-        /** Whether the next event is invalid, so that resuming is no success yet. */
-        private boolean unreadable;
-
-        private long warnedNanos = System.nanoTime() - QUIET.toNanos();
-
         @Override
         public Optional<String> position() {
             return known.position();
@@ -176,8 +157,8 @@ public final class GroupWatch implements AutoCloseable {
 
         @Override
         public void read(InputStream body) throws IOException {
-            if (known.position().isPresent() && !unreadable) {
-                works();
+            if (known.position().isPresent()) {
+                problem.resumed();
             }
             EventStream events = new EventStream(body);
             while (!stream.isStopped()) {
@@ -187,7 +168,7 @@ public final class GroupWatch implements AutoCloseable {
                 }
                 known.reached(event.get().id());
                 if (Boolean.TRUE.equals(event.get().data())) {
-                    works();
+                    problem.works();
                     publish(known.view());
                 }
             }
@@ -202,32 +183,9 @@ public final class GroupWatch implements AutoCloseable {
             };
         }
 
-        private void works() {
-            failures.clear();
-            unreadable = false;
-            if (problem.isPresent()) {
-                problem = Optional.empty();
-                LOG.log(Level.INFO, "following " + name);
-            }
-        }
-
         @Override
         public void ended(Failure why, boolean wasRead) {
-            // a stream that has worked may simply have reached its age
-            unreadable |= why.cause() instanceof JacksonException;
-            if (wasRead && known.position().isPresent() && !unreadable) {
-                return;
-            }
-            failures.put(why.server(), why.message());
-            if (failures.size() < servers) {
-                return;
-            }
-            String reasons = String.join("; ", failures.values());
-            problem = Optional.of(reasons);
-            if (System.nanoTime() - warnedNanos >= QUIET.toNanos()) {
-                warnedNanos = System.nanoTime();
-                LOG.log(Level.WARNING, "can't follow " + name + ", trying again: " + reasons);
-            }
+            problem.ended(why, wasRead && known.position().isPresent());
         }
     }
 

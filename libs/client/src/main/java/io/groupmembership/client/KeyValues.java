@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +41,7 @@ public final class KeyValues {
     /** The version of a key that does not exist. */
     public static final long ABSENT = 0;
 
+    private final Servers servers;
     private final NodeCalls calls;
     private final String namespacePath;
     private final Optional<Fence> fence;
@@ -78,11 +80,12 @@ public final class KeyValues {
         }
     }
 
-    KeyValues(NodeCalls calls, String namespacePath) {
-        this(calls, namespacePath, Optional.empty());
+    KeyValues(Servers servers, NodeCalls calls, String namespacePath) {
+        this(servers, calls, namespacePath, Optional.empty());
     }
 
-    private KeyValues(NodeCalls calls, String namespacePath, Optional<Fence> fence) {
+    private KeyValues(Servers servers, NodeCalls calls, String namespacePath, Optional<Fence> fence) {
+        this.servers = servers;
         this.calls = calls;
         this.namespacePath = namespacePath;
         this.fence = fence;
@@ -90,7 +93,7 @@ public final class KeyValues {
 
     /** The nodes must accept anonymous requests in plain text. */
     public static KeyValues ofNodes(List<URI> nodes, String namespace) {
-        return new KeyValues(Servers.plain(nodes).calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
+        return of(Servers.plain(nodes), namespace);
     }
 
     /**
@@ -99,8 +102,11 @@ public final class KeyValues {
      */
     public static KeyValues ofNodes(
             List<URI> nodes, String namespace, HttpClient http, Supplier<Optional<String>> bearerToken) {
-        return new KeyValues(
-                Servers.of(nodes, http, bearerToken).calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
+        return of(Servers.of(nodes, http, bearerToken), namespace);
+    }
+
+    private static KeyValues of(Servers nodes, String namespace) {
+        return new KeyValues(nodes, nodes.calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
     }
 
     /** The same keys, with another time limit for each request. */
@@ -108,7 +114,7 @@ public final class KeyValues {
         if (limit.isNegative() || limit.isZero()) {
             throw new IllegalArgumentException("limit must be positive");
         }
-        return new KeyValues(calls.withLimit(limit), namespacePath, fence);
+        return new KeyValues(servers, calls.withLimit(limit), namespacePath, fence);
     }
 
     /**
@@ -131,7 +137,7 @@ public final class KeyValues {
         check("group", Names.groupProblem(group));
         check("token", Names.tokenProblem(Long.toString(token)));
         String path = "/groups/" + group + "/" + condition + "/" + token;
-        return new KeyValues(calls, namespacePath, Optional.of(new Fence(path, refusal)));
+        return new KeyValues(servers, calls, namespacePath, Optional.of(new Fence(path, refusal)));
     }
 
     /** Empty if the key does not exist. */
@@ -161,6 +167,18 @@ public final class KeyValues {
                 return List.copyOf(entries);
             }
         }
+    }
+
+    /**
+     * Follows all keys with a prefix, until the result is closed.
+     *
+     * @param listener gets each key that exists, and then each change, in order and on one thread. The entry is empty if
+     *     the key was deleted. If it throws, that is logged, and it gets the next change all the same
+     */
+    public KeyWatch watch(String prefix, BiConsumer<String, Optional<Entry>> listener) {
+        check("prefix", Names.prefixProblem(prefix));
+        String path = namespacePath + "/kv?watch=true&prefix=" + prefix;
+        return new KeyWatch(servers, path, "the keys " + prefix + "*", Objects.requireNonNull(listener, "listener"));
     }
 
     /** Sets a value, whether or not the key exists, and returns its version. */

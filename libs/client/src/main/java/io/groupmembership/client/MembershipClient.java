@@ -36,17 +36,14 @@ public final class MembershipClient {
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
 
     private final Servers servers;
-    private final boolean asksAgent;
     private final Optional<URI> agent;
     private final Optional<String> namespace;
     private final String namespacePath;
     private final NodeCalls calls;
 
     /** @param namespace empty for that of the agent, which completes the paths */
-    MembershipClient(
-            Servers servers, boolean asksAgent, Optional<URI> agent, Optional<String> namespace, Duration limit) {
+    MembershipClient(Servers servers, Optional<URI> agent, Optional<String> namespace, Duration limit) {
         this.servers = servers;
-        this.asksAgent = asksAgent;
         this.agent = agent;
         this.namespace = namespace;
         this.namespacePath = namespace.map(Servers::namespacePath).orElse("/v1");
@@ -92,7 +89,7 @@ public final class MembershipClient {
     }
 
     public KeyValues keys() {
-        return new KeyValues(calls, namespacePath);
+        return new KeyValues(servers, calls, namespacePath);
     }
 
     /**
@@ -115,7 +112,7 @@ public final class MembershipClient {
         Servers.accepted(calls.send(Request.write("POST", path, body)));
     }
 
-    /** The agent of this process; empty if servers are set, but no agent. */
+    /** The agent of this process; empty outside a pod if servers are set, but no agent. */
     public Optional<URI> agent() {
         return agent;
     }
@@ -145,6 +142,7 @@ public final class MembershipClient {
      * @throws IOException with the reason
      */
     public void check() throws IOException, InterruptedException {
+        boolean asksAgent = servers.isAgent();
         new NodeCalls(servers.transport(), servers::urls, CHECK_LIMIT, NodeCalls.Retry.NEVER)
                 .send(Request.get(asksAgent ? "/readyz" : "/q/health/ready"), answer -> {
                     if (answer.status() == 503) {

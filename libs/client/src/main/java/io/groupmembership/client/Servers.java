@@ -5,18 +5,24 @@ import io.groupmembership.client.http.HttpClientTransport;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.NodeStream;
 import io.groupmembership.client.http.Request;
-import io.groupmembership.client.http.Transport;
 import io.groupmembership.protocol.Names;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Whom a client asks, and how: the nodes, or an agent. */
-record Servers(List<URI> urls, Transport transport) {
+/**
+ * Whom a client asks, and how: the nodes, or an agent.
+ *
+ * @param lastStreamed the index of the node that has last accepted a stream; a new stream begins there
+ */
+record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, AtomicInteger lastStreamed) {
     static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
 
     private static final int MAX_ANSWER_BYTES = 1 << 30;
@@ -25,7 +31,8 @@ record Servers(List<URI> urls, Transport transport) {
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("nodes must not be empty");
         }
-        return new Servers(List.copyOf(urls), new HttpClientTransport(http, token, MAX_ANSWER_BYTES));
+        return new Servers(
+                List.copyOf(urls), new HttpClientTransport(http, token, MAX_ANSWER_BYTES), false, new AtomicInteger());
     }
 
     static Servers plain(List<URI> urls) {
@@ -37,7 +44,12 @@ record Servers(List<URI> urls, Transport transport) {
         HttpClient direct = HttpClientTransport.clientBuilder()
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build();
-        return of(List.of(URI.create(agent.getScheme() + "://" + agent.getRawAuthority())), direct, Optional::empty);
+        URI url = URI.create(agent.getScheme() + "://" + agent.getRawAuthority());
+        return new Servers(
+                List.of(url),
+                new HttpClientTransport(direct, Optional::empty, MAX_ANSWER_BYTES),
+                true,
+                new AtomicInteger());
     }
 
     NodeCalls calls(Duration limit) {
@@ -45,7 +57,12 @@ record Servers(List<URI> urls, Transport transport) {
     }
 
     NodeStream stream(String path) {
-        return new NodeStream(transport::open, () -> urls, Request.get(path));
+        List<URI> turn = new ArrayList<>(urls);
+        Collections.rotate(turn, -lastStreamed.get());
+        // an agent answers late while it passes over silent nodes itself
+        NodeStream.Opener opener =
+                isAgent ? transport::open : new StreamOpener(transport, node -> lastStreamed.set(urls.indexOf(node)));
+        return new NodeStream(opener, () -> turn, Request.get(path));
     }
 
     static String namespacePath(String namespace) {

@@ -44,6 +44,16 @@ class ClientBuilderTest {
     }
 
     @Test
+    void aPodThatAsksTheNodesStillHasItsSidecar() {
+        Map<String, String> pod = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "GM_SERVER", "127.0.0.1:7");
+
+        assertThat(new ClientBuilder(pod).build().agent()).contains(URI.create("http://127.0.0.1:7117"));
+        assertThat(new ClientBuilder(pod).servers("127.0.0.1:8").build().agent())
+                .isPresent();
+        assertThat(builder().servers("127.0.0.1:8").build().agent()).isEmpty();
+    }
+
+    @Test
     void theEnvironmentsTokenGoesOnlyToTheEnvironmentsServers() throws Exception {
         Path token = Files.writeString(directory.resolve("token"), "secret\n");
         try (ScriptedServer node = ScriptedServer.of(problem(404, "unknown-group", ""))) {

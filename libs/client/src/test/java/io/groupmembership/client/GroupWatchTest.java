@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.groupmembership.testing.SilencingRelay;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,6 +88,37 @@ class GroupWatchTest {
 
             await().atMost(LIMIT).until(() -> watch.view().orElseThrow().view() == 2);
             assertThat(two.header("Last-Event-ID")).containsExactly("1");
+        }
+    }
+
+    @Test
+    void aSilentNodeIsPassedOverAndTheNextWatchAvoidsIt() throws Exception {
+        try (ScriptedServer silent = ScriptedServer.of(_ -> {});
+                ScriptedServer healthy = ScriptedServer.of(streaming(FIRST))) {
+            MembershipClient client = MembershipClient.builder()
+                    .servers(List.of(silent.url(), healthy.url()))
+                    .build();
+
+            try (GroupWatch first = client.watch("g")) {
+                first.awaitView(LIMIT);
+            }
+            int asked = silent.requests().size();
+            try (GroupWatch second = client.watch("g")) {
+                second.awaitView(LIMIT);
+            }
+
+            assertThat(silent.requests()).hasSize(asked);
+        }
+    }
+
+    @Test
+    void aSlowNodeGetsMoreTimeInTheNextRound() throws Exception {
+        try (ScriptedServer node = ScriptedServer.of(streaming(FIRST));
+                SilencingRelay slow = SilencingRelay.to(node.url().getPort())) {
+            slow.delayAnswers(Duration.ofMillis(2_200));
+            try (GroupWatch watch = watch(URI.create("http://127.0.0.1:" + slow.port()))) {
+                assertThat(watch.awaitView(LIMIT).view()).isEqualTo(1);
+            }
         }
     }
 

@@ -78,6 +78,12 @@ public final class HttpClientTransport implements Transport {
         return exchange(server, request, silenceLimit, new TimedBody(silenceLimit::toNanos), abandoned);
     }
 
+    /** Like {@link #open(URI, Request, Duration)}, with a limit of their own for the headers. */
+    public Opened openWithin(Duration headerLimit, URI server, Request request, Duration silenceLimit)
+            throws IOException, InterruptedException {
+        return exchange(server, request, headerLimit, new TimedBody(silenceLimit::toNanos), new CompletableFuture<>());
+    }
+
     private Opened exchange(URI server, Request request, Duration limit, TimedBody body, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<InputStream>> asked = http.sendAsync(built(server, request), head -> body);

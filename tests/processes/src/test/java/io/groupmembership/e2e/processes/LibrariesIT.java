@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.client.GroupWatch;
 import io.groupmembership.client.KeyValues;
+import io.groupmembership.client.KeyWatch;
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.client.NotLeaderException;
 import io.groupmembership.client.RefusedException;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -237,7 +239,15 @@ class LibrariesIT {
         assertThat(client.keys().compareAndSet("a/b", KeyValues.ABSENT, value)).isEmpty();
         assertThatThrownBy(() -> client.keys().ifLeader("passing", token + 1).delete("a/b"))
                 .isInstanceOf(NotLeaderException.class);
-        assertThat(client.keys().compareAndDelete("a/b", version)).isTrue();
+        List<Optional<KeyValues.Entry>> heard = new CopyOnWriteArrayList<>();
+        try (KeyWatch watch = client.keys().watch("a/", (_, entry) -> heard.add(entry))) {
+            watch.awaitKeys(ProcessCluster.LIMIT);
+            assertThat(heard).containsExactly(direct.get("a/b"));
+            direct.put("other", value);
+            assertThat(client.keys().compareAndDelete("a/b", version)).isTrue();
+            await().until(() -> heard.getLast().isEmpty());
+            assertThat(heard).hasSize(2);
+        }
         assertThat(client.groups()).containsExactly("passing");
         assertThat(client.view("later")).isEmpty();
         assertThatThrownBy(() -> client.drain("passing", "a")).isInstanceOf(RefusedException.class);
