@@ -10,13 +10,18 @@
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId></dependency>
-    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <!-- the tests must find no agent, even if the build runs in a pod -->
+        <configuration><excludedEnvironmentVariables>KUBERNETES_SERVICE_HOST,GM_AGENT</excludedEnvironmentVariables></configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

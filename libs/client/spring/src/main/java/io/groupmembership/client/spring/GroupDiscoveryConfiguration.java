@@ -2,6 +2,7 @@ package io.groupmembership.client.spring;
 
 import io.groupmembership.client.MembershipClient;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.context.annotation.Bean;
@@ -10,10 +11,11 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 
-/** Creates the discovery clients. By default, it also turns off the load balancer's cache. */
+/** Creates the discovery clients if the application has Spring Cloud. By default, it also turns off the load balancer's cache. */
 @AutoConfiguration(
         after = GroupMembershipConfiguration.class,
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration")
+@ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
 @ConditionalOnDiscoveryEnabled
 @Conditional(OnClusterKnown.class)
 @Import(GroupMembershipConfiguration.class)
@@ -22,6 +24,11 @@ public class GroupDiscoveryConfiguration {
     @Bean
     GroupDiscoveryClient groupDiscoveryClient(MembershipClient client, GroupDiscoveryProperties properties) {
         return new GroupDiscoveryClient(client, properties.secure());
+    }
+
+    @Bean
+    WatchedGroups groupMembershipWatchedGroups(GroupDiscoveryClient discovery) {
+        return new WatchedGroups(discovery::problems, discovery::knows);
     }
 
     /** If WebFlux is on the class path, the load balancer asks only reactive clients, even in a blocking application. */

@@ -1,6 +1,7 @@
 package io.groupmembership.client.spring;
 
 import io.groupmembership.client.MembershipClient;
+import io.groupmembership.protocol.ServerUrls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,12 +31,36 @@ public record GroupDiscoveryProperties(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Path tokenFile) {
+    /** Binds the servers as text, because {@code 127.0.0.1:7701} is not a URI. */
     @ConstructorBinding
-    public GroupDiscoveryProperties {}
+    GroupDiscoveryProperties(
+            String @Nullable [] servers,
+            @Nullable String namespace,
+            boolean secure,
+            @Nullable String agent,
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable Path tokenFile) {
+        this(urls(servers, ca != null), namespace, secure, agent, ca, certificate, key, tokenFile);
+    }
 
     /** Without an agent, TLS or a token. */
     public GroupDiscoveryProperties(@Nullable List<URI> servers, @Nullable String namespace, boolean secure) {
         this(servers, namespace, secure, null, null, null, null, null);
+    }
+
+    private static @Nullable List<URI> urls(String @Nullable [] servers, boolean hasCa) {
+        String text = servers == null ? "" : String.join(",", servers);
+        try {
+            return text.isBlank()
+                    ? null
+                    : ServerUrls.parseEach(text, hasCa).stream()
+                            .map(url -> URI.create(url.toString()))
+                            .toList();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("groupmembership.servers: " + e.getMessage());
+        }
     }
 
     MembershipClient client() {

@@ -2,16 +2,26 @@ package io.groupmembership.client.spring;
 
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.protocol.client.Lease;
+import java.time.Duration;
 import java.util.Optional;
-import org.springframework.context.ApplicationEventPublisher;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Publishes {@link Gained} and {@link Lost} as this application's member gains and loses the lead. The events alternate,
- * on one thread. The first comes after the application has started, and the last before its other beans stop. Without
- * an agent, there are none.
+ * on one thread. The first comes after the application's runners have finished, or after they have run for {@code
+ * groupmembership.leadership.runner-wait}. The last comes before the other beans stop. Without an agent, there are none.
  */
 public final class Leadership implements SmartLifecycle {
+    static final String RUNNER_WAIT = "groupmembership.leadership.runner-wait";
+
+    private static final Log LOG = LogFactory.getLog(Leadership.class);
+
     /**
      * This application leads. Start the leader's work on another thread, and return.
      *
@@ -26,46 +36,87 @@ public final class Leadership implements SmartLifecycle {
     public record Lost(long token) {}
 
     private final MembershipClient client;
-    private final ApplicationEventPublisher events;
-    private volatile Optional<Lease> lease = Optional.empty();
+    private final ConfigurableApplicationContext context;
+    private final Duration runnerWait;
+    /** Completes with false if the runners take too long. */
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
-    Leadership(MembershipClient client, ApplicationEventPublisher events) {
+    private boolean running;
+    private Optional<Lease> lease = Optional.empty();
+
+    Leadership(MembershipClient client, ConfigurableApplicationContext context, Duration runnerWait) {
         this.client = client;
-        this.events = events;
+        this.context = context;
+        this.runnerWait = runnerWait;
+        context.addApplicationListener(event -> {
+            // the events of child contexts arrive here too
+            if (event instanceof ApplicationReadyEvent done && context.equals(done.getApplicationContext())) {
+                ready.complete(true);
+            }
+        });
+        // only SpringApplication registers this bean, and only it reports that an application is ready
+        if (!context.containsLocalBean("springApplicationArguments")) {
+            ready.complete(true);
+        }
     }
 
     /** The fencing token while this application leads. Does no I/O. */
-    public synchronized Optional<Long> token() {
-        return lease.flatMap(Lease::leadership);
+    public Optional<Long> token() {
+        return lease().flatMap(Lease::leadership);
     }
 
-    /** Synchronized with {@link #token}, because the first event may come before the lease is assigned. */
+    /** Synchronized with {@link #open}, because the first event may come before the lease is assigned. */
+    synchronized Optional<Lease> lease() {
+        return lease;
+    }
+
     @Override
     public synchronized void start() {
-        if (lease.isPresent() || client.agent().isEmpty()) {
+        if (client.agent().isEmpty()) {
+            LOG.warn("this application never leads, because it knows no agent: set GM_AGENT or groupmembership.agent."
+                    + " If it is not a member, set groupmembership.leadership.enabled=false");
             return;
+        }
+        running = true;
+        // some runners never return, and their member leads all the same
+        var unused = ready.completeOnTimeout(false, runnerWait.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(this::open);
+    }
+
+    private synchronized void open(boolean isReady) {
+        if (!running || lease.isPresent()) {
+            return;
+        }
+        if (!isReady) {
+            LOG.info("the application's runners have not finished within " + RUNNER_WAIT + ": it may lead from now on");
         }
         lease = Optional.of(client.lease(new Lease.Listener() {
             @Override
             public void gained(long token) {
-                events.publishEvent(new Gained(token));
+                LeadEvents.publish(context, new Gained(token));
             }
 
             @Override
             public void lost(long token) {
-                events.publishEvent(new Lost(token));
+                LeadEvents.publish(context, new Lost(token));
             }
         }));
     }
 
     @Override
     public void stop() {
-        lease.ifPresent(Lease::close);
-        lease = Optional.empty();
+        Optional<Lease> last;
+        synchronized (this) {
+            running = false;
+            last = lease;
+            lease = Optional.empty();
+        }
+        // outside the lock: this waits for listeners, which may ask for the token
+        last.ifPresent(Lease::close);
     }
 
     @Override
-    public boolean isRunning() {
-        return lease.isPresent();
+    public synchronized boolean isRunning() {
+        return running;
     }
 }

@@ -13,9 +13,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  */
 final class MembershipHealth implements HealthIndicator {
     private final MembershipClient client;
-    private final ObjectProvider<GroupDiscoveryClient> discovery;
+    private final ObjectProvider<WatchedGroups> discovery;
 
-    MembershipHealth(MembershipClient client, ObjectProvider<GroupDiscoveryClient> discovery) {
+    MembershipHealth(MembershipClient client, ObjectProvider<WatchedGroups> discovery) {
         this.client = client;
         this.discovery = discovery;
     }
@@ -24,11 +24,11 @@ final class MembershipHealth implements HealthIndicator {
     public Health health() {
         Health.Builder health = Health.up().withDetail("asks", client.toString());
         discovery.ifAvailable(groups -> {
-            Map<String, String> problems = groups.problems();
+            Map<String, String> problems = groups.problems().get();
             if (!problems.isEmpty()) {
                 health.withDetail("notFollowed", problems);
             }
-            if (problems.keySet().stream().anyMatch(groups::knows)) {
+            if (problems.keySet().stream().anyMatch(groups.hasView())) {
                 health.down();
             }
         });
