@@ -113,7 +113,8 @@ class FrameworksIT {
         Handover group = Handover.prepare(cluster, directory, "boot-" + boot + "-" + cloud);
         int port = FreePorts.next();
 
-        Program application = start(project, group, "target/shop-1.jar", "--server.address=127.0.0.1", "--server.port=" + port);
+        Program application =
+                start(project, group, "target/shop-1.jar", "--server.address=127.0.0.1", "--server.port=" + port);
 
         application.awaitOutput("Started Shop");
         NodeApi web = new NodeApi(URI.create("http://127.0.0.1:" + port));
@@ -121,10 +122,10 @@ class FrameworksIT {
         if (!cloud.equals("none")) {
             application.awaitOutput("leading with token " + group.token());
             Group payments = new Group(cluster, "payments").withPolicy(Group.PATIENT);
-            payments.join(group.node(), "shop", "127.0.0.1:" + port, "tcp");
+            payments.join(group.node(), "shop-" + boot, "127.0.0.1:" + port, "tcp");
             await().atMost(ProcessCluster.LIMIT)
                     .untilAsserted(() -> assertThat(web.get("/order").text()).startsWith("paid at"));
-            group.node().delete(payments.member("shop"));
+            group.node().post(payments.member("shop-" + boot), Map.of("drained", true));
         }
         aHandoverWaitsForTheRunningCall(group, application);
     }

@@ -2,6 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.client.GroupWatch;
@@ -10,6 +11,7 @@ import io.groupmembership.client.KeyWatch;
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.client.NotLeaderException;
 import io.groupmembership.client.RefusedException;
+import io.groupmembership.client.spring.LeaderOnly;
 import io.groupmembership.client.spring.Leadership;
 import io.groupmembership.client.stork.GroupmembershipConfiguration;
 import io.groupmembership.e2e.client.Group;
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -71,8 +74,15 @@ class LibrariesIT {
         }
     }
 
+    static class Job {
+        @LeaderOnly
+        void run(Executable work) throws Throwable {
+            work.execute();
+        }
+    }
+
     private static ConfigurableApplicationContext spring(String... properties) {
-        return new SpringApplicationBuilder(SpringApplication.class)
+        return new SpringApplicationBuilder(SpringApplication.class, Job.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .properties(properties)
@@ -210,6 +220,25 @@ class LibrariesIT {
             await().until(() -> health(spring).getDetails().containsKey("notFollowed"));
             assertThat(health(spring).getStatus()).isEqualTo(Status.DOWN);
             assertThat(health(spring).getDetails().get("error")).asString().contains(listen + ": can't connect");
+        }
+    }
+
+    @Test
+    void aMethodRunsOnlyOnTheLeaderAndAHandoverWaitsForIt() throws Throwable {
+        Handover group = Handover.prepare(cluster, directory, "jobs");
+        try (ConfigurableApplicationContext spring = spring("groupmembership.agent=" + group.agent())) {
+            Job job = spring.getBean(Job.class);
+            List<Object> events = spring.getBean(SpringApplication.class).events;
+            await().atMost(ProcessCluster.LIMIT).until(() -> !events.isEmpty());
+
+            job.run(() -> {
+                group.drainLeader();
+                await().atMost(ProcessCluster.LIMIT).until(() -> events.contains(new Leadership.Lost(group.token())));
+                group.assertLeadStays();
+            });
+
+            group.awaitNextLeader();
+            job.run(() -> fail("it has run without the lead"));
         }
     }
 

@@ -8,13 +8,14 @@ import io.groupmembership.client.spring.Leadership;
 import io.groupmembership.e2e.client.Started;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** How a Spring application hears of the lead, and what a handover waits for. */
 @ExtendWith(Started.class)
+@Tag("long")
 class SpringLeadIT {
     @TempDir
     static Path directory;
@@ -157,7 +159,13 @@ class SpringLeadIT {
         try (AnnotationConfigApplicationContext plain = new AnnotationConfigApplicationContext()) {
             plain.getEnvironment()
                     .getPropertySources()
-                    .addFirst(new MapPropertySource("test", Map.of("groupmembership.agent", group.agent(), "groupmembership.leadership.runner-wait", "1h")));
+                    .addFirst(new MapPropertySource(
+                            "test",
+                            Map.of(
+                                    "groupmembership.agent",
+                                    group.agent(),
+                                    "groupmembership.leadership.runner-wait",
+                                    "1h")));
             plain.register(Listening.class);
             plain.refresh();
             plain.getBean(Listening.class).awaitEvents(Leadership.Gained.class);
@@ -233,13 +241,14 @@ class SpringLeadIT {
     }
 
     /** Holds a thread until the test lets it go. */
-    private static final class Gate {
+    static final class Gate {
         private final AtomicInteger arrivals = new AtomicInteger();
         private final CountDownLatch opened = new CountDownLatch(1);
 
         void pass() throws InterruptedException {
             arrivals.incrementAndGet();
-            assertThat(opened.await(ProcessCluster.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(opened.await(ProcessCluster.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         }
 
         void awaitArrival() {
