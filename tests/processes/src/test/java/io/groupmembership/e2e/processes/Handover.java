@@ -23,7 +23,7 @@ record Handover(NodeApi node, Group group, String agent, long token) {
             throws IOException, InterruptedException {
         Group group = new Group(cluster, name).withPolicy(Group.PATIENT);
         String listen = "127.0.0.1:" + FreePorts.next();
-        long token = AgentProcess.join(directory, cluster.urls(), name, "leader", "--listen", listen)
+        long token = AgentProcess.join(directory, cluster.urls(), name, "leader", "--listen", listen, "--pass-through")
                 .incarnation();
         NodeApi node = cluster.apis().getFirst();
         group.join(node, "standby", "127.0.0.1:" + FreePorts.next(), "tcp");
