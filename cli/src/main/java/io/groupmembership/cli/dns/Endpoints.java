@@ -41,9 +41,7 @@ record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
         return new Endpoints(byLabel, leader);
     }
 
-    Endpoints withoutLeader() {
-        return new Endpoints(byLabel, Optional.empty());
-    }
+    
 
     /** An id that is not a DNS label gets a hash, so that {@code Web_1} and {@code web.1} stay different. */
     static String label(String memberId) {

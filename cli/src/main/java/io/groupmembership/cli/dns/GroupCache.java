@@ -128,7 +128,7 @@ final class GroupCache implements Lookup.Source {
         }
         return entry.last instanceof Lookup.Found found
                         && clockNanos.getAsLong() - entry.readNanos < staleLimit.toNanos()
-                ? new Lookup.Found(found.endpoints().withoutLeader())
+                ? new Lookup.Stale(found.endpoints())
                 : new Lookup.Unknown();
     }
 }

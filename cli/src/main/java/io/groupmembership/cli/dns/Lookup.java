@@ -4,6 +4,9 @@ package io.groupmembership.cli.dns;
 sealed interface Lookup {
     record Found(Endpoints endpoints) implements Lookup {}
 
+    /** As it was read last. No node answers now, so the leader may be another one. */
+    record Stale(Endpoints endpoints) implements Lookup {}
+
     record NoSuchGroup() implements Lookup {}
 
     /** The nodes don't show it to this caller. */

@@ -1,5 +1,10 @@
 package io.groupmembership.cli.dns;
 
+import org.xbill.DNS.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Collections;
+import java.util.concurrent.ThreadLocalRandom;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -17,6 +22,7 @@ record Responder(Zone zone) {
     static final int LARGEST_DATAGRAM = 8_192;
 
     private static final int PLAIN_DATAGRAM = 512;
+private static final int EDNS_BYTES = 11;
 
     /** Empty if there must be no response, because two servers could answer each other forever. */
     Optional<byte[]> respond(byte[] bytes, boolean overTcp) {
@@ -43,7 +49,29 @@ record Responder(Zone zone) {
             response.addRecord(new OPTRecord(LARGEST_DATAGRAM, code >> 4, 0), Section.ADDITIONAL);
         }
         int datagram = Math.clamp(edns.map(OPTRecord::getPayloadSize).orElse(0), PLAIN_DATAGRAM, LARGEST_DATAGRAM);
-        return Optional.of(response.toWire(overTcp ? Message.MAXLENGTH : datagram));
+        int limit = overTcp ? Message.MAXLENGTH : datagram;
+        fitAndShuffle(response, limit - (edns.isPresent() ? EDNS_BYTES : 0));
+        return Optional.of(response.toWire(limit));
+    }
+
+    /**
+     * HAProxy and older musl never ask again over TCP, so a truncated response has the records that fit (RFC 2181, section
+     * 9). Those are the oldest members, so that a balancer does not see them come and go. Many clients take the first one.
+     */
+    private static void fitAndShuffle(Message response, int limit) {
+        List<Record> answers = new ArrayList<>();
+        int bytes = Header.LENGTH + response.getSection(Section.QUESTION).stream().mapToInt(question -> question.toWire(Section.QUESTION).length).sum();
+        for (Record answer : response.getSection(Section.ANSWER)) {
+            bytes += Zone.RECORD_HEAD_BYTES + answer.rdataToWireCanonical().length;
+            if (bytes > limit) {
+                response.getHeader().setFlag(Flags.TC);
+                break;
+            }
+            answers.add(answer);
+        }
+        Collections.shuffle(answers, ThreadLocalRandom.current());
+        response.removeAllRecords(Section.ANSWER);
+        answers.forEach(answer -> response.addRecord(answer, Section.ANSWER));
     }
 
     private static Optional<Message> parse(byte[] bytes) {

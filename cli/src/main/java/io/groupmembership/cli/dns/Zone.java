@@ -47,14 +47,15 @@ final class Zone {
     /** A message has at most 65,535 bytes, also over TCP. */
     private static final int MAX_RECORD_BYTES = 64_000;
 
-    private static final int RECORD_HEAD_BYTES = 12;
+    /** With a name that points to the question. */
+static final int RECORD_HEAD_BYTES = 12;
     private static final Set<String> KINDS = Set.of("members", "leader", "member");
 
     private final Name domain;
     private final Set<String> namespaces;
     private final long ttlSeconds;
     private final Lookup.Source groups;
-    private final AtomicInteger turn = new AtomicInteger();
+    
 
     Zone(Name domain, Set<String> namespaces, long ttlSeconds, Lookup.Source groups) {
         this.domain = domain;
@@ -106,14 +107,13 @@ final class Zone {
             return Rcode.NXDOMAIN;
         }
         return switch (groups.find(namespace, group)) {
-            case Lookup.NoSuchGroup _ -> Rcode.NXDOMAIN;
+            // NXDOMAIN would deny all names below this one (RFC 8020), and pay may have the group eu.pay below it
+            case Lookup.NoSuchGroup _ -> Rcode.NOERROR;
             case Lookup.Forbidden _ -> Rcode.REFUSED;
             case Lookup.Unknown _ -> Rcode.SERVFAIL;
-            case Lookup.Found(Endpoints all) -> {
-                Collection<Endpoint> named = named(all, labels);
-                add(question, named, one -> one.label() + "." + group + "." + namespace + ".member", response);
-                yield groupStart == 1 && named.isEmpty() ? Rcode.NXDOMAIN : Rcode.NOERROR;
-            }
+            case Lookup.Stale _ when labels.getLast().equals("leader") -> Rcode.SERVFAIL;
+            case Lookup.Stale(Endpoints all) -> add(question, named(all, labels), group + "." + namespace, response);
+            case Lookup.Found(Endpoints all) -> add(question, named(all, labels), group + "." + namespace, response);
         };
     }
 
@@ -127,15 +127,14 @@ final class Zone {
         };
     }
 
-    /** If not all fit, the oldest members are listed, so that a balancer does not see them come and go. */
-    private void add(
-            Record question, Collection<Endpoint> endpoints, Function<Endpoint, String> nameOf, Message response) {
+    /** The oldest members come first. Returns the response's code. */
+    private int add(Record question, Collection<Endpoint> endpoints, String groupAndNamespace, Message response) {
         Set<Record> answers = new LinkedHashSet<>();
         int bytes = 0;
         for (Endpoint endpoint : endpoints) {
             if (question.getType() == Type.SRV) {
                 Optional<Name> target = endpoint.address().isPresent()
-                        ? name(nameOf.apply(endpoint), domain)
+                        ? name(endpoint.label() + "." + groupAndNamespace + ".member", domain)
                         : name(endpoint.place().host(), Name.root);
                 if (target.isPresent()) {
                     answers.add(new SRVRecord(
@@ -161,10 +160,8 @@ final class Zone {
                 break;
             }
         }
-        // many clients take the first one
-        List<Record> inTurn = new ArrayList<>(answers);
-        Collections.rotate(inTurn, turn.getAndIncrement());
-        inTurn.forEach(record -> response.addRecord(record, Section.ANSWER));
+        answers.forEach(record -> response.addRecord(record, Section.ANSWER));
+        return Rcode.NOERROR;
     }
 
     private Record record(Name name, InetAddress address) {

@@ -57,7 +57,7 @@ class GroupCacheTest {
         webAfter(Duration.ZERO);
         atNodes = new Lookup.Unknown();
 
-        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Found(WEB.withoutLeader()));
+        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Stale(WEB));
         assertThat(webAfter(STALE)).isEqualTo(new Lookup.Unknown());
         atNodes = new Lookup.Found(WEB);
         assertThat(webAfter(GroupCache.FRESH)).isEqualTo(atNodes);
@@ -68,7 +68,7 @@ class GroupCacheTest {
         webAfter(Duration.ZERO);
         nodesHang = true;
 
-        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Found(WEB.withoutLeader()));
+        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Stale(WEB));
         webAfter(GroupCache.FRESH);
         assertThat(hanging).hasSize(1);
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.cli.dns;
 
+import java.util.HashSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -48,7 +49,8 @@ class ResponderTest {
             Name.fromConstantString("gm.internal."), Set.of("default"), 1, (namespace, group) -> switch (group) {
                 case "web", "eu.web" -> new Lookup.Found(Endpoints.of(new View(namespace, group, 1, "a", members)));
                 case "sick" -> new Lookup.Found(Endpoints.of(new View(namespace, group, 1, "unready", members)));
-                case "secret" -> new Lookup.Forbidden();
+                case "old" -> new Lookup.Stale(Endpoints.of(new View(namespace, group, 1, "a", members)));
+case "secret" -> new Lookup.Forbidden();
                 case "lost" -> new Lookup.Unknown();
                 default -> new Lookup.NoSuchGroup();
             }));
@@ -87,8 +89,9 @@ class ResponderTest {
         "web.default.members, TXT, NOERROR, ",
         "default.members, A, NOERROR, ",
         "web.default.member, A, NOERROR, ",
-        "drained.web.default.member, A, NXDOMAIN, ",
-        "typo.default.members, A, NXDOMAIN, ",
+        "old.default.members, A, NOERROR, 10.0.0.1",
+"drained.web.default.member, A, NOERROR, ",
+        "typo.default.members, A, NOERROR, ",
         "web.other.members, A, NXDOMAIN, ",
         "web.default.memberz, A, NXDOMAIN, ",
         "w/e%b.default.members, A, NXDOMAIN, "
@@ -107,7 +110,8 @@ class ResponderTest {
         "example.com., A, REFUSED",
         "gm.internal., AXFR, REFUSED",
         "secret.default.members.gm.internal., A, REFUSED",
-        "lost.default.members.gm.internal., A, SERVFAIL"
+        "lost.default.members.gm.internal., A, SERVFAIL",
+"old.default.leader.gm.internal., A, SERVFAIL"
     })
     void itNeverRecursesAndNeverGuesses(String name, String type, String code) throws IOException {
         Message response = ask(query(name, Type.value(type)), false);
@@ -157,6 +161,40 @@ class ResponderTest {
         assertThat(response.getHeader().getFlag(Flags.TC)).isFalse();
         assertThat(response.getSection(Section.ANSWER)).hasSize(101);
         assertThat(response.getOPT()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A, 0, 28", "SRV, 0, 8", "A, 1232, 72", "SRV, 8192, 140"})
+    void aTruncatedAnswerHasTheOldestMembersThatFit(String type, int edns, int least) throws IOException {
+        members.clear();
+        grow(300);
+        Message query = query(WEB, Type.value(type));
+        if (edns > 0) {
+            query.addRecord(new OPTRecord(edns, 0, 0), Section.ADDITIONAL);
+        }
+
+        Message response = ask(query, false);
+
+        assertThat(response.getHeader().getFlag(Flags.TC)).isTrue();
+        assertThat(response.numBytes()).isLessThanOrEqualTo(Math.max(512, edns));
+        List<String> records = data(response, Section.ANSWER);
+        assertThat(records).hasSizeGreaterThanOrEqualTo(least);
+        members.subList(records.size(), members.size()).clear();
+        assertThat(data(ask(query, true), Section.ANSWER)).isEqualTo(records);
+    }
+
+    @Test
+    void eachOfTwoMembersComesFirstAlthoughEveryLookupAsksTwoQuestions() throws IOException {
+        members.clear();
+        grow(2);
+        Set<String> first = new HashSet<>();
+
+        for (int i = 0; i < 100; i++) {
+            first.add(ask(query(WEB, Type.A), false).getSection(Section.ANSWER).getFirst().rdataToString());
+            ask(query(WEB, Type.AAAA), false);
+        }
+
+        assertThat(first).hasSize(2);
     }
 
     @ParameterizedTest

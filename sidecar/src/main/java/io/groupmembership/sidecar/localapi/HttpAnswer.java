@@ -21,6 +21,7 @@ final class HttpAnswer {
     private final StringBuilder headers = new StringBuilder();
     private boolean inChunks;
     private boolean withBody = true;
+private boolean knowsChunks = true;
 
     /** For a response that is complete at once. */
     HttpAnswer(OutputStream out) {
@@ -77,6 +78,11 @@ final class HttpAnswer {
         withBody = false;
     }
 
+    /** For HTTP/1.0: the body ends with the connection. */
+    void omitChunks() {
+        knowsChunks = false;
+    }
+
     void send(int status, String type, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         with("Cache-Control", "no-store").with("Content-Length", Integer.toString(body.length));
@@ -95,7 +101,7 @@ final class HttpAnswer {
     /** Forwards status and body as they arrive. If the node's body ends early, so does this one. */
     void pass(HttpCall call, String otherwiseType) throws IOException {
         String type = call.header("Content-Type").orElse(otherwiseType);
-        if (call.status() == 204 || call.status() == 304) {
+        if (call.status() == 204 || call.status() == 304 || !withBody) {
             out.write(head(call.status(), type));
             return;
         }
@@ -112,14 +118,20 @@ final class HttpAnswer {
 
     /** Starts a chunked response. */
     void begin(int status, String type) throws IOException {
-        inChunks = true;
-        with("Transfer-Encoding", "chunked");
+        inChunks = knowsChunks;
+        if (inChunks) {
+            with("Transfer-Encoding", "chunked");
+        }
         out.write(head(status, type));
     }
 
     /** Sends the first {@code count} bytes, at least one. */
     void chunk(byte[] bytes, int count) throws IOException {
-        byte[] size = (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+        if (!inChunks) {
+out.write(bytes, 0, count);
+return;
+}
+byte[] size = (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         out.write(joined(size, bytes, count, "\r\n"));
     }
 

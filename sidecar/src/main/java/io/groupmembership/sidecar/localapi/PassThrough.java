@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
@@ -33,6 +35,9 @@ final class PassThrough {
 
     /** Cuts off a client that sends or reads too slowly, and a node that does not read. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+
+    /** For a node that is not the last hope. A silent one must leave the application time to reach another. */
+    private static final Duration SHARE_LIMIT = Duration.ofSeconds(3);
 
     /** A browser sends one of the first three with each request of a page; a proxy adds one of the others. */
     private static final List<String> FOREIGN_HEADERS =
@@ -80,7 +85,10 @@ final class PassThrough {
 
     void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
         answer.endWithin(CALL_LIMIT);
-        try {
+if (request.method().equals("HEAD")) {
+answer.omitBody();
+}
+try {
             checkCaller(request);
             NodeRequest passed = passed(request);
             boolean isStream = ("&" + request.query() + "&").contains("&watch=true&")
@@ -132,9 +140,10 @@ final class PassThrough {
     }
 
     private NodeRequest passed(HttpListener.Request request) throws Refusal {
-        String path;
-        try {
-            path = PassedPath.of(request.method(), request.path(), own.namespace())
+        String method = request.method().equals("HEAD") ? "GET" : request.method();
+String path;
+try {
+path = PassedPath.of(method, request.path(), own.namespace())
                     .orElseThrow(
                             () -> new Refusal(
                                     403,
@@ -158,7 +167,7 @@ final class PassThrough {
             }
         }
         String query = request.query().isEmpty() ? "" : "?" + printable("the query", request.query());
-        return new NodeRequest(request.method(), path + query, headers, null);
+        return new NodeRequest(method, path + query, headers, null);
     }
 
     /** A line feed would begin another header, or another request. */
@@ -171,7 +180,11 @@ final class PassThrough {
 
     private void exchange(HttpListener.Request request, NodeRequest passed, boolean isStream, HttpAnswer answer)
             throws IOException, Refusal {
-        try (HttpCall call = inTurn(request, passed, answer)) {
+        // a client that has only closed its sending side still waits for its answer, but nobody does that with a stream
+        CompletableFuture<Boolean> mayClose = isStream
+                ? CompletableFuture.completedFuture(true)
+                : new CompletableFuture<Boolean>().completeOnTimeout(true, CALL_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        try (HttpCall call = inTurn(request, passed, mayClose, answer)) {
             if (isStream) {
                 answer.endWithin(LocalApi.LONGEST_WATCH);
                 call.limitEachRead(LocalApi.SILENCE_LIMIT);
@@ -182,12 +195,13 @@ final class PassThrough {
                     .with("X-Content-Type-Options", "nosniff")
                     .with("Cache-Control", "no-store")
                     .pass(call, "application/octet-stream");
-        }
+        } finally {
+mayClose.complete(true);
+}
     }
 
-    private HttpCall inTurn(HttpListener.Request request, NodeRequest passed, HttpAnswer answer)
-            throws IOException, Refusal {
-        boolean hasValue = request.method().equals("PUT");
+    private HttpCall inTurn(HttpListener.Request request, NodeRequest passed, CompletableFuture<Boolean> mayClose, HttpAnswer answer) throws IOException, Refusal {
+boolean hasValue = request.method().equals("PUT");
         int length = hasValue ? length(request) : 0;
         try {
             if (!active.tryAcquire(QUEUE_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -206,8 +220,10 @@ final class PassThrough {
                                     .with("Content-Length", Integer.toString(length))
                             : passed,
                     value,
-                    answer);
-        } finally {
+request.header("Idempotency-Key").isPresent(),
+mayClose,
+answer);
+} finally {
             active.release();
         }
     }
@@ -228,16 +244,25 @@ final class PassThrough {
     }
 
     /** Sends a write only once: the application must learn if its outcome is unknown, and can repeat it with its key. */
-    private HttpCall ask(NodeRequest request, byte[] value, HttpAnswer answer) throws IOException, Refusal {
+    private HttpCall ask(NodeRequest request, byte[] value, boolean hasKey, CompletableFuture<Boolean> mayClose, HttpAnswer answer) throws IOException, Refusal {
         List<ServerUrl> turn = nodes.inTurn();
         List<HttpCall> attempts = turn.stream().map(nodes::call).toList();
         // also ends a write that blocks, and a stream that nobody reads any more
-        answer.whenDisconnected(() -> attempts.forEach(PassThrough::close));
+        AtomicBoolean closed = new AtomicBoolean();
+        answer.whenDisconnected(() -> {
+            closed.set(mayClose.join());
+            attempts.forEach(PassThrough::close);
+        });
         boolean isRead = request.method().equals("GET");
         String reason = "";
         for (HttpCall call : attempts) {
+            if (closed.get()) {
+                break;
+            }
+            boolean isLastHope = call.node().equals(turn.getLast()) || !(isRead || hasKey);
             try {
-                call.send(request, value, LocalApi.CONNECT_LIMIT, LocalApi.NODE_LIMIT);
+                call.send(request, value, LocalApi.CONNECT_LIMIT, isLastHope ? LocalApi.NODE_LIMIT : SHARE_LIMIT);
+                call.limitEachRead(LocalApi.NODE_LIMIT);
                 if (call.status() < 500) {
                     return call;
                 }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -224,5 +225,40 @@ class PassThroughTest {
         streams.getFirst().close();
         await().until(() ->
                 status(begin(head("GET", "/v1/groups/orders?watch=true"))).equals("200"));
+    }
+
+@Test
+    void aSilentNodeIsLeftAlthoughEveryClientHangsUpEarly() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, LOOPBACK)) {
+            HostPort place = new HostPort("127.0.0.1", silent.getLocalPort());
+            for (HostPort[] nodes : new HostPort[][] {{place, node.address()}, {node.address(), place}}) {
+                api = agent(true, nodes);
+                int before = node.seen.size();
+
+                begin(head("GET", "/v1/kv/a")).close();
+
+                await().atMost(Duration.ofSeconds(30)).until(() -> node.seen.size() > before);
+                assertThat(send(head("PUT", "/v1/kv/a"))).as("a write is sent only once").startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
+    @Test
+    void aClientThatHasClosedItsSendingSideGetsItsAnswer() throws IOException {
+        Socket socket = begin(head("GET", "/v1/kv/a"));
+        socket.shutdownOutput();
+
+        assertThat(status(socket)).isEqualTo("200");
+    }
+
+    @Test
+    void headGetsNoBodyAndHttp10NoChunks() throws IOException {
+        assertThat(send(head("HEAD", "/v1/kv/a"))).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n").doesNotContain("chunked");
+
+        String chunked = send(head("GET", "/v1/kv/a"));
+        String plain = send(head("GET", "/v1/kv/a").replace("HTTP/1.1", "HTTP/1.0"));
+
+        assertThat(chunked).contains("chunked").endsWith("0\r\n\r\n");
+        assertThat(plain).startsWith("HTTP/1.1 200").doesNotContain("chunked", "\r\n0\r\n");
     }
 }
