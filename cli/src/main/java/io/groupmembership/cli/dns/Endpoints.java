@@ -41,8 +41,6 @@ record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
         return new Endpoints(byLabel, leader);
     }
 
-    
-
     /** An id that is not a DNS label gets a hash, so that {@code Web_1} and {@code web.1} stay different. */
     static String label(String memberId) {
         if (LABEL.matcher(memberId).matches()) {

@@ -1,19 +1,19 @@
 package io.groupmembership.cli.dns;
 
-import org.xbill.DNS.Record;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Collections;
-import java.util.concurrent.ThreadLocalRandom;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
 /** Turns the bytes of a query into those of its response: the header, EDNS and truncation. Thread-safe. */
@@ -22,7 +22,7 @@ record Responder(Zone zone) {
     static final int LARGEST_DATAGRAM = 8_192;
 
     private static final int PLAIN_DATAGRAM = 512;
-private static final int EDNS_BYTES = 11;
+    private static final int EDNS_BYTES = 11;
 
     /** Empty if there must be no response, because two servers could answer each other forever. */
     Optional<byte[]> respond(byte[] bytes, boolean overTcp) {
@@ -60,7 +60,10 @@ private static final int EDNS_BYTES = 11;
      */
     private static void fitAndShuffle(Message response, int limit) {
         List<Record> answers = new ArrayList<>();
-        int bytes = Header.LENGTH + response.getSection(Section.QUESTION).stream().mapToInt(question -> question.toWire(Section.QUESTION).length).sum();
+        int bytes = Header.LENGTH
+                + response.getSection(Section.QUESTION).stream()
+                        .mapToInt(question -> question.toWire(Section.QUESTION).length)
+                        .sum();
         for (Record answer : response.getSection(Section.ANSWER)) {
             bytes += Zone.RECORD_HEAD_BYTES + answer.rdataToWireCanonical().length;
             if (bytes > limit) {

@@ -4,16 +4,12 @@ import io.groupmembership.cli.dns.Endpoints.Endpoint;
 import io.groupmembership.protocol.Names;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
@@ -48,14 +44,14 @@ final class Zone {
     private static final int MAX_RECORD_BYTES = 64_000;
 
     /** With a name that points to the question. */
-static final int RECORD_HEAD_BYTES = 12;
+    static final int RECORD_HEAD_BYTES = 12;
+
     private static final Set<String> KINDS = Set.of("members", "leader", "member");
 
     private final Name domain;
     private final Set<String> namespaces;
     private final long ttlSeconds;
     private final Lookup.Source groups;
-    
 
     Zone(Name domain, Set<String> namespaces, long ttlSeconds, Lookup.Source groups) {
         this.domain = domain;

@@ -1,6 +1,5 @@
 package io.groupmembership.cli.dns;
 
-import java.util.HashSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -13,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +50,7 @@ class ResponderTest {
                 case "web", "eu.web" -> new Lookup.Found(Endpoints.of(new View(namespace, group, 1, "a", members)));
                 case "sick" -> new Lookup.Found(Endpoints.of(new View(namespace, group, 1, "unready", members)));
                 case "old" -> new Lookup.Stale(Endpoints.of(new View(namespace, group, 1, "a", members)));
-case "secret" -> new Lookup.Forbidden();
+                case "secret" -> new Lookup.Forbidden();
                 case "lost" -> new Lookup.Unknown();
                 default -> new Lookup.NoSuchGroup();
             }));
@@ -90,7 +90,7 @@ case "secret" -> new Lookup.Forbidden();
         "default.members, A, NOERROR, ",
         "web.default.member, A, NOERROR, ",
         "old.default.members, A, NOERROR, 10.0.0.1",
-"drained.web.default.member, A, NOERROR, ",
+        "drained.web.default.member, A, NOERROR, ",
         "typo.default.members, A, NOERROR, ",
         "web.other.members, A, NXDOMAIN, ",
         "web.default.memberz, A, NXDOMAIN, ",
@@ -111,7 +111,7 @@ case "secret" -> new Lookup.Forbidden();
         "gm.internal., AXFR, REFUSED",
         "secret.default.members.gm.internal., A, REFUSED",
         "lost.default.members.gm.internal., A, SERVFAIL",
-"old.default.leader.gm.internal., A, SERVFAIL"
+        "old.default.leader.gm.internal., A, SERVFAIL"
     })
     void itNeverRecursesAndNeverGuesses(String name, String type, String code) throws IOException {
         Message response = ask(query(name, Type.value(type)), false);
@@ -190,7 +190,10 @@ case "secret" -> new Lookup.Forbidden();
         Set<String> first = new HashSet<>();
 
         for (int i = 0; i < 100; i++) {
-            first.add(ask(query(WEB, Type.A), false).getSection(Section.ANSWER).getFirst().rdataToString());
+            first.add(ask(query(WEB, Type.A), false)
+                    .getSection(Section.ANSWER)
+                    .getFirst()
+                    .rdataToString());
             ask(query(WEB, Type.AAAA), false);
         }
 

@@ -21,7 +21,7 @@ final class HttpAnswer {
     private final StringBuilder headers = new StringBuilder();
     private boolean inChunks;
     private boolean withBody = true;
-private boolean knowsChunks = true;
+    private boolean knowsChunks = true;
 
     /** For a response that is complete at once. */
     HttpAnswer(OutputStream out) {
@@ -128,10 +128,10 @@ private boolean knowsChunks = true;
     /** Sends the first {@code count} bytes, at least one. */
     void chunk(byte[] bytes, int count) throws IOException {
         if (!inChunks) {
-out.write(bytes, 0, count);
-return;
-}
-byte[] size = (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+            out.write(bytes, 0, count);
+            return;
+        }
+        byte[] size = (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         out.write(joined(size, bytes, count, "\r\n"));
     }
 

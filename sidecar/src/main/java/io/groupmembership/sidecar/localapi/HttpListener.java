@@ -198,9 +198,9 @@ final class HttpListener implements Closeable {
         Optional<Request> request = parse(head);
         if (request.isPresent()) {
             if (head.startsWith(" HTTP/1.0", head.indexOf("\r\n") - " HTTP/1.0".length())) {
-answer.omitChunks();
-}
-handler.serve(request.get(), answer);
+                answer.omitChunks();
+            }
+            handler.serve(request.get(), answer);
         } else {
             answer.refuse(400, "invalid", "this is not a request of HTTP/1.1");
         }

@@ -1,7 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
@@ -16,8 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Passes an application's requests on to the nodes, with the agent's identity. The nodes decide what that identity may
@@ -85,10 +85,10 @@ final class PassThrough {
 
     void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
         answer.endWithin(CALL_LIMIT);
-if (request.method().equals("HEAD")) {
-answer.omitBody();
-}
-try {
+        if (request.method().equals("HEAD")) {
+            answer.omitBody();
+        }
+        try {
             checkCaller(request);
             NodeRequest passed = passed(request);
             boolean isStream = ("&" + request.query() + "&").contains("&watch=true&")
@@ -141,9 +141,9 @@ try {
 
     private NodeRequest passed(HttpListener.Request request) throws Refusal {
         String method = request.method().equals("HEAD") ? "GET" : request.method();
-String path;
-try {
-path = PassedPath.of(method, request.path(), own.namespace())
+        String path;
+        try {
+            path = PassedPath.of(method, request.path(), own.namespace())
                     .orElseThrow(
                             () -> new Refusal(
                                     403,
@@ -196,12 +196,14 @@ path = PassedPath.of(method, request.path(), own.namespace())
                     .with("Cache-Control", "no-store")
                     .pass(call, "application/octet-stream");
         } finally {
-mayClose.complete(true);
-}
+            mayClose.complete(true);
+        }
     }
 
-    private HttpCall inTurn(HttpListener.Request request, NodeRequest passed, CompletableFuture<Boolean> mayClose, HttpAnswer answer) throws IOException, Refusal {
-boolean hasValue = request.method().equals("PUT");
+    private HttpCall inTurn(
+            HttpListener.Request request, NodeRequest passed, CompletableFuture<Boolean> mayClose, HttpAnswer answer)
+            throws IOException, Refusal {
+        boolean hasValue = request.method().equals("PUT");
         int length = hasValue ? length(request) : 0;
         try {
             if (!active.tryAcquire(QUEUE_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -220,10 +222,10 @@ boolean hasValue = request.method().equals("PUT");
                                     .with("Content-Length", Integer.toString(length))
                             : passed,
                     value,
-request.header("Idempotency-Key").isPresent(),
-mayClose,
-answer);
-} finally {
+                    request.header("Idempotency-Key").isPresent(),
+                    mayClose,
+                    answer);
+        } finally {
             active.release();
         }
     }
@@ -244,7 +246,9 @@ answer);
     }
 
     /** Sends a write only once: the application must learn if its outcome is unknown, and can repeat it with its key. */
-    private HttpCall ask(NodeRequest request, byte[] value, boolean hasKey, CompletableFuture<Boolean> mayClose, HttpAnswer answer) throws IOException, Refusal {
+    private HttpCall ask(
+            NodeRequest request, byte[] value, boolean hasKey, CompletableFuture<Boolean> mayClose, HttpAnswer answer)
+            throws IOException, Refusal {
         List<ServerUrl> turn = nodes.inTurn();
         List<HttpCall> attempts = turn.stream().map(nodes::call).toList();
         // also ends a write that blocks, and a stream that nobody reads any more

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.localapi;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -227,7 +227,7 @@ class PassThroughTest {
                 status(begin(head("GET", "/v1/groups/orders?watch=true"))).equals("200"));
     }
 
-@Test
+    @Test
     void aSilentNodeIsLeftAlthoughEveryClientHangsUpEarly() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, LOOPBACK)) {
             HostPort place = new HostPort("127.0.0.1", silent.getLocalPort());
@@ -238,7 +238,9 @@ class PassThroughTest {
                 begin(head("GET", "/v1/kv/a")).close();
 
                 await().atMost(Duration.ofSeconds(30)).until(() -> node.seen.size() > before);
-                assertThat(send(head("PUT", "/v1/kv/a"))).as("a write is sent only once").startsWith("HTTP/1.1 200");
+                assertThat(send(head("PUT", "/v1/kv/a")))
+                        .as("a write is sent only once")
+                        .startsWith("HTTP/1.1 200");
             }
         }
     }
@@ -253,7 +255,10 @@ class PassThroughTest {
 
     @Test
     void headGetsNoBodyAndHttp10NoChunks() throws IOException {
-        assertThat(send(head("HEAD", "/v1/kv/a"))).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n").doesNotContain("chunked");
+        assertThat(send(head("HEAD", "/v1/kv/a")))
+                .startsWith("HTTP/1.1 200")
+                .endsWith("\r\n\r\n")
+                .doesNotContain("chunked");
 
         String chunked = send(head("GET", "/v1/kv/a"));
         String plain = send(head("GET", "/v1/kv/a").replace("HTTP/1.1", "HTTP/1.0"));

@@ -3,7 +3,6 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.api.ShardFailure;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,8 @@ class AgentSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("agents", Plan::ofAgents, 0, QUICK_SEEDS)).isGreaterThan(20L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("agents", Plan::ofAgents, 0, QUICK_SEEDS))
+                .isGreaterThan(20L * QUICK_SEEDS);
     }
 
     /** Its monitors are older, so only the node itself can end that stream. */

@@ -8,7 +8,6 @@ import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.state.LeadMistake;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -26,7 +25,8 @@ class ChoiceSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("choices", Plan::ofChoices, 0, QUICK_SEEDS)).isGreaterThan(4L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("choices", Plan::ofChoices, 0, QUICK_SEEDS))
+                .isGreaterThan(4L * QUICK_SEEDS);
     }
 
     /** Its node is out of the configuration, and keeps repeating a state in which the member is still there. */

@@ -10,7 +10,6 @@ import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Settings;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -28,7 +27,8 @@ class CommandSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("commands", Plan::ofCommands, 0, QUICK_SEEDS)).isGreaterThan(3L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("commands", Plan::ofCommands, 0, QUICK_SEEDS))
+                .isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @ParameterizedTest

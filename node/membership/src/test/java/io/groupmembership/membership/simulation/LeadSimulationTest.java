@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.OldAgents;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -24,7 +23,8 @@ class LeadSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("lead", Plan::ofLead, 0, QUICK_SEEDS)).isGreaterThan(3L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("lead", Plan::ofLead, 0, QUICK_SEEDS))
+                .isGreaterThan(3L * QUICK_SEEDS);
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,10 +22,11 @@ class LongSimulationTest {
         assertNothingBreaks("shards", Plan::ofShards, ShardSimulationTest.QUICK_SEEDS, 200);
         assertNothingBreaks("agents", Plan::ofAgents, AgentSimulationTest.QUICK_SEEDS, 150);
         assertNothingBreaks("choices", Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
-assertNothingBreaks("outlast", Plan::ofOutlast, OutlastSimulationTest.QUICK_SEEDS, 300);
+        assertNothingBreaks("outlast", Plan::ofOutlast, OutlastSimulationTest.QUICK_SEEDS, 300);
     }
 
-private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count) throws InterruptedException {
-assertThat(Seeds.assertNothingBreaks(kind, plans, from, count)).isGreaterThan(2 * count);
-}
+    private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count)
+            throws InterruptedException {
+        assertThat(Seeds.assertNothingBreaks(kind, plans, from, count)).isGreaterThan(2 * count);
+    }
 }

@@ -9,7 +9,6 @@ import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.RestoreWait;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

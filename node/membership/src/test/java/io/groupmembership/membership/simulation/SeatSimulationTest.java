@@ -2,7 +2,6 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,8 @@ class SeatSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("seats", Plan::ofSeats, 0, QUICK_SEEDS)).isGreaterThan(2L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("seats", Plan::ofSeats, 0, QUICK_SEEDS))
+                .isGreaterThan(2L * QUICK_SEEDS);
     }
 
     /** All nodes stall every two seconds, and a proposal that was repeated once a second always got lost. */

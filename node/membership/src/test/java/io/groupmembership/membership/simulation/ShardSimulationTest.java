@@ -2,7 +2,6 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,8 @@ class ShardSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("shards", Plan::ofShards, 0, QUICK_SEEDS)).isGreaterThan(20L * QUICK_SEEDS);
+        assertThat(Seeds.assertNothingBreaks("shards", Plan::ofShards, 0, QUICK_SEEDS))
+                .isGreaterThan(20L * QUICK_SEEDS);
     }
 
     /** A member joins 15 s before the end; a repeated request gives all shards back 27 s late. */
