@@ -66,7 +66,7 @@ record Responder(Zone zone) {
                         .sum();
         for (Record answer : response.getSection(Section.ANSWER)) {
             bytes += Zone.RECORD_HEAD_BYTES + answer.rdataToWireCanonical().length;
-            if (bytes > limit) {
+            if (bytes >= limit) {
                 response.getHeader().setFlag(Flags.TC);
                 break;
             }

@@ -92,7 +92,9 @@ public final class DrainCommand implements Callable<Integer> {
             invocation
                     .out()
                     .println(member + " is not in " + named + " now. When it joins, it "
-                            + (undo ? "gets work again" : "is drained"));
+                            + (undo
+                                    ? "gets work again, unless its old agent comes back: then repeat this"
+                                    : "is drained"));
         } else if (undo) {
             invocation.out().println(member + " gets work again");
         } else if (waits) {

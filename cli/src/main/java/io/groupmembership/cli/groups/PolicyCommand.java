@@ -79,7 +79,7 @@ public final class PolicyCommand implements Callable<Integer> {
                     "Keep working while all nodes are down for this long, 10s to 7m. It chooses the interval and the misses, and a lost machine is replaced later.")
     private @Nullable Duration outlast;
 
-    @Option(names = "--no-outlast", description = "Go back to the default interval and misses.")
+    @Option(names = "--no-outlast", description = "Undo --outlast: go back to the default interval and misses.")
     private boolean endsOutlast;
 
     public PolicyCommand(Invocation invocation) {
@@ -91,6 +91,9 @@ public final class PolicyCommand implements Callable<Integer> {
         if (outlast != null && (interval != null || misses.isPresent() || endsOutlast)) {
             throw new CliFailure(
                     ExitCode.USAGE, "--outlast can't be combined with --interval, --misses or --no-outlast");
+        }
+        if (outlast != null && (outlast.toSeconds() < 10 || outlast.compareTo(Duration.ofMinutes(7)) > 0)) {
+            throw new CliFailure(ExitCode.USAGE, "--outlast must be from 10s to 7m");
         }
         ApiClient client = servers.client(invocation);
         String path = ApiPath.policy(namespace.namespace(), group);
@@ -105,10 +108,17 @@ public final class PolicyCommand implements Callable<Integer> {
                 || outlast != null
                 || endsOutlast;
         if (changes) {
-            Policy changed = changed(Json.read(body, Policy.class));
+            Policy before = Json.read(body, Policy.class);
+            Policy changed = changed(before);
             byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
                     .body();
             body = answer.length == 0 ? Json.write(changed) : answer;
+            if (before.outlastMillis() != null && changed.outlastMillis() == null && !endsOutlast) {
+                invocation
+                        .err()
+                        .println(
+                                "warning: the group no longer outlasts outages, because --interval and --misses replace --outlast");
+            }
         }
         if (missing) {
             invocation.err().println(changes ? named.created() : named.doesNotExist() + ": this is the default policy");

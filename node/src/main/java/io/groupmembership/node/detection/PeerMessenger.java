@@ -35,6 +35,9 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private static final int WAITING = 4_096;
     private static final int ITEMS = 1_000;
 
+    /** Asks for probes whose results stay here. No node has this id. */
+    private static final String THIS_NODE = ".";
+
     private final String nodeId;
     private final long bootId;
     private final Duration tick;
@@ -70,6 +73,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     public void setDetector(FailureDetector failureDetector) {
         detector = failureDetector;
+        missed.probeWith(member -> failureDetector.probe(member, THIS_NODE));
     }
 
     // ---- findings of this node
@@ -125,6 +129,10 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     public void answer(String asker, List<PeerMessage.Finding> findings) {
         if (asker.equals(LeaderLoop.RETURNS)) {
             leaderDuty.found(findings);
+            return;
+        }
+        if (asker.equals(THIS_NODE)) {
+            sender.execute(() -> missed.found(findings));
             return;
         }
         inParts(findings, part -> raft.tell(asker, new PeerMessage.Findings(nodeId, part)));

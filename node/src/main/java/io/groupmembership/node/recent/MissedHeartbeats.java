@@ -1,6 +1,7 @@
 package io.groupmembership.node.recent;
 
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import jakarta.inject.Singleton;
@@ -10,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The members that are missing heartbeats now, in the whole cluster. For each missed round a monitor asks all other
@@ -44,6 +48,29 @@ public class MissedHeartbeats {
     private record Rounds(PeerMessage.Question member, String monitor, int count, long lastNanos) {}
 
     private final Map<Long, Rounds> byIncarnation = new HashMap<>();
+    private final Map<Long, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
+    private volatile Consumer<MonitoredMember> prober = _ -> {};
+
+    /** @param newProber its results must come to {@link #found} */
+    public void probeWith(Consumer<MonitoredMember> newProber) {
+        prober = newProber;
+    }
+
+    /** Whether the member answers this node now. One that has come back is listed as missing for up to another round. */
+    public CompletableFuture<Boolean> answers(MonitoredMember member) {
+        long incarnation = member.member().incarnation();
+        CompletableFuture<Boolean> answer = probes.computeIfAbsent(incarnation, _ -> new CompletableFuture<>());
+        prober.accept(member);
+        return answer.completeOnTimeout(false, GRACE_NANOS, TimeUnit.NANOSECONDS)
+                .whenComplete((_, _) -> probes.remove(incarnation, answer));
+    }
+
+    public void found(List<PeerMessage.Finding> findings) {
+        findings.stream()
+                .filter(PeerMessage.Finding::reached)
+                .forEach(finding -> Optional.ofNullable(probes.get(finding.incarnation()))
+                        .ifPresent(answer -> answer.complete(true)));
+    }
 
     /** Records a monitor's question about members that missed a round. */
     public synchronized void asked(PeerMessage.Questions questions, MembershipState state, long nowNanos) {

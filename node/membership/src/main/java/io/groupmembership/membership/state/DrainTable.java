@@ -12,6 +12,7 @@ record DrainTable(KvStore store) {
     static final String PREFIX = "_drained/";
 
     private static final byte[] EMPTY = {};
+    private static final Command.Amendment UNDO = new Command.Amendment.Drained(false);
 
     static String key(GroupKey group, String memberId) {
         return prefix(group.namespace()) + group.name() + "/" + memberId;
@@ -36,6 +37,21 @@ record DrainTable(KvStore store) {
         return has(group, memberId) ? Optional.empty() : store.lackOfRoom(key(group, memberId), EMPTY);
     }
 
+    /** An application may undo drains when it starts. It names its incarnation, and must not undo one that is kept. */
+    Command.Amend withoutOwnUndo(Command.Amend amend) {
+        return amend.incarnation().isEmpty()
+                        || !amend.amendments().contains(UNDO)
+                        || !has(amend.group(), amend.memberId())
+                ? amend
+                : new Command.Amend(
+                        amend.group(),
+                        amend.memberId(),
+                        amend.incarnation(),
+                        amend.amendments().stream()
+                                .filter(one -> !one.equals(UNDO))
+                                .toList());
+    }
+
     /** Returns whether the amendment keeps a drain, or undoes one that was kept. */
     boolean follow(Command.Amend amend) {
         String key = key(amend.group(), amend.memberId());
@@ -43,8 +59,7 @@ record DrainTable(KvStore store) {
             store.write(key, EMPTY);
             return true;
         }
-        boolean undoes = amend.amendments().contains(new Command.Amendment.Drained(false))
-                && store.get(key).isPresent();
+        boolean undoes = amend.amendments().contains(UNDO) && store.get(key).isPresent();
         if (undoes) {
             store.remove(key);
         }

@@ -336,10 +336,11 @@ class MemberRules {
     /** Changes a member in place. A leading member keeps its order until its agent gives back the lead. */
     Result amend(Command.Amend amend, Applying applying) {
         return refusalToKeep(amend).orElseGet(() -> {
-            Result result = amendPresent(amend, applying);
+            Command.Amend allowed = tables.drains().withoutOwnUndo(amend);
+            Result result = amendPresent(allowed, applying);
             boolean isAbsent = amend.incarnation().isEmpty() && result.equals(NOT_A_MEMBER);
             boolean isKept = (isAbsent || result instanceof Result.Amended)
-                    && tables.drains().follow(amend);
+                    && tables.drains().follow(allowed);
             return isAbsent && isKept
                     ? new Result.Amended(
                             0,

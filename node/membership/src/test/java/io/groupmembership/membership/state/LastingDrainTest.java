@@ -62,11 +62,15 @@ class LastingDrainTest {
     }
 
     @Test
-    void aRequestForAnotherIncarnationUndoesNothing() {
+    void aRequestThatNamesAnIncarnationUndoesNothing() {
         long a = cluster.in(PAYMENTS, agent("a", 1));
         cluster.apply(keep("a"));
 
         cluster.apply(new Command.Amend(PAYMENTS, "a", OptionalLong.of(a + 1), List.of(new Amendment.Drained(false))));
+        Result own = cluster.apply(
+                new Command.Amend(PAYMENTS, "a", OptionalLong.of(a), List.of(new Amendment.Drained(false))));
+
+        assertThat(((Result.Amended) own).leading().drained()).isTrue();
 
         assertThat(cluster.state().keptDrains(PAYMENTS, 10)).containsExactly("a");
     }

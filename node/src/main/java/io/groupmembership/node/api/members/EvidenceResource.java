@@ -5,8 +5,10 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.IdempotencyKeys;
+import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.RequestHeaders;
@@ -26,6 +28,7 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -43,8 +46,10 @@ public class EvidenceResource {
     private final ProvenEnds ends;
     private final MissedHeartbeats missed;
     private final PodRuns runs;
+    private final Reads reads;
 
-    EvidenceResource(ProvenEnds ends, MissedHeartbeats missed, PodRuns runs) {
+    EvidenceResource(ProvenEnds ends, MissedHeartbeats missed, PodRuns runs, Reads reads) {
+        this.reads = reads;
         this.ends = ends;
         this.missed = missed;
         this.runs = runs;
@@ -75,13 +80,15 @@ public class EvidenceResource {
         EvidenceRequest request = CollectedBody.json(http, EvidenceRequest.class);
         List<EvidenceValidation.Ended> ended = EvidenceValidation.ended(request);
         boolean byPerson = Boolean.TRUE.equals(request.byPerson());
-        return ends.remove(http, group, state -> {
+        CompletableFuture<Void> checked =
+                byPerson ? requireNoAnswer(http, group, ended) : CompletableFuture.completedFuture(null);
+        return checked.thenCompose(_ -> ends.remove(http, group, state -> {
                     List<Command.Target> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
                     if (byPerson) {
                         requireSilence(state, targets);
                     }
                     return targets;
-                })
+                }))
                 .thenApply(EvidenceResponse::new);
     }
 
@@ -109,6 +116,28 @@ public class EvidenceResource {
         IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
         return runs.look(group, EvidenceValidation.ended(CollectedBody.json(http, EvidenceRequest.class)))
                 .thenApply(EvidenceResponse::new);
+    }
+
+    private CompletableFuture<Void> requireNoAnswer(
+            RoutingContext http, GroupKey group, List<EvidenceValidation.Ended> ended) {
+        return reads.read(
+                        http,
+                        state -> ended.stream()
+                                .flatMap(one -> state
+                                        .member(group, one.memberId())
+                                        .filter(member -> member.incarnation() == one.incarnation())
+                                        .stream())
+                                .map(member -> new MonitoredMember(group, member, state.policy(group), 0))
+                                .toList())
+                .thenCompose(members -> CompletableFuture.allOf(members.stream()
+                        .map(member -> missed.answers(member).thenAccept(answers -> {
+                            if (answers) {
+                                throw Problems.conflict(
+                                        "still-answering",
+                                        member.member().spec().memberId() + " is not missing heartbeats, so it stays");
+                            }
+                        }))
+                        .toArray(CompletableFuture[]::new)));
     }
 
     private void requireSilence(MembershipState state, List<Command.Target> targets) {

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.rules;
 
-import io.groupmembership.protocol.lease.Promises;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -65,11 +64,9 @@ public class LateGoodbyes {
         }
     }
 
-    /** Call this before a reader learns of the present lease. Readers without a name end with the agent's command. */
+    /** Call this before a reader learns of the present lease. Even one without a name may outlive the command. */
     void promise(String reader) {
-        boolean endsWithCommand = reader.equals(Commands.READER)
-                || (reader.equals(Promises.UNNAMED) && agent.commands().hasStarted());
-        if (!endsWithCommand && agent.leaseEnd().isPresent()) {
+        if (!reader.equals(Commands.READER) && agent.leaseEnd().isPresent()) {
             set(afterLease());
         }
     }

@@ -23,6 +23,9 @@ public class OwnLease {
     private boolean outlasts;
     private boolean revoked;
 
+    /** It stays so after the policy has changed, until the long lease has run down. */
+    private boolean capped;
+
     /** Null before the first confirmation. */
     @Nullable Long endsNanos() {
         return endsNanos;
@@ -57,10 +60,11 @@ public class OwnLease {
             return false;
         }
         long lengthNanos = lengthNanos(stopNanos);
-        if (outlasts && endsNanos != null && !agenda.hasReached(endsNanos - lengthNanos + RENEWAL_NANOS)) {
+        capped = outlasts || (capped && grantedNanos - agenda.now() > lengthNanos);
+        if (capped && endsNanos != null && !agenda.hasReached(endsNanos - lengthNanos + RENEWAL_NANOS)) {
             return false;
         }
-        endsNanos = outlasts ? agenda.now() + Math.min(lengthNanos, grantedNanos - agenda.now()) : grantedNanos;
+        endsNanos = capped ? agenda.now() + Math.min(lengthNanos, grantedNanos - agenda.now()) : grantedNanos;
         return true;
     }
 

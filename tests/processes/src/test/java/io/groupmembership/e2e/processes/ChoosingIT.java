@@ -144,6 +144,19 @@ class ChoosingIT {
     }
 
     @Test
+    void aMemberThatHasJustComeBackIsNotDeclaredDead() throws Exception {
+        new Group(cluster, "back").withPolicy(Map.of("intervalMillis", 5_000, "misses", 10));
+        AgentProcess a = join("back", "a", "--while-leader");
+        awaitWork(a);
+        a.signal(Signal.STOP);
+        await().atMost(ProcessCluster.LIMIT).until(() -> gm("members", "back").out(), out -> out.contains("silent"));
+
+        a.signal(Signal.CONT);
+
+        assertThat(gm("declare-dead", "back", "a", "--yes").err()).contains("so it stays");
+    }
+
+    @Test
     void aDrainOutlastsAnEvictionAndAKeptOneARestart() throws Exception {
         Group group = new Group(cluster, "lasting").withPolicy(Group.QUICK);
         AgentProcess a = join("lasting", "a", "--while-leader");
