@@ -50,7 +50,8 @@ record Responder(Zone zone) {
         }
         int datagram = Math.clamp(edns.map(OPTRecord::getPayloadSize).orElse(0), PLAIN_DATAGRAM, LARGEST_DATAGRAM);
         int limit = overTcp ? Message.MAXLENGTH : datagram;
-        fitAndShuffle(response, limit - (edns.isPresent() ? EDNS_BYTES : 0));
+        // dnsjava counts the header twice, and drops all answers if they exceed its limit
+        fitAndShuffle(response, limit - Header.LENGTH - (edns.isPresent() ? EDNS_BYTES : 0));
         return Optional.of(response.toWire(limit));
     }
 
@@ -66,7 +67,7 @@ record Responder(Zone zone) {
                         .sum();
         for (Record answer : response.getSection(Section.ANSWER)) {
             bytes += Zone.RECORD_HEAD_BYTES + answer.rdataToWireCanonical().length;
-            if (bytes >= limit) {
+            if (bytes > limit) {
                 response.getHeader().setFlag(Flags.TC);
                 break;
             }

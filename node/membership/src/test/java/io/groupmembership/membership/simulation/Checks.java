@@ -35,6 +35,7 @@ final class Checks {
     private final Map<Long, UUID> incarnations = new HashMap<>();
     private final Map<UUID, Long> instances = new HashMap<>();
     private final Set<Long> removed = new HashSet<>();
+    private final Map<UUID, Long> admittedNanos = new HashMap<>();
     private final Map<Long, List<Client>> holders = new HashMap<>();
     private final Map<Long, LeaveReason> reasons = new HashMap<>();
 
@@ -54,6 +55,16 @@ final class Checks {
 
     Checks(Simulation simulation) {
         this.simulation = simulation;
+    }
+
+    boolean wasRemoved(long incarnation) {
+        return removed.contains(incarnation);
+    }
+
+    /** A successor that has died while it waited for one long lease is admitted, and then has one of its own. */
+    private boolean isInItsFirstLongLease(Client client) {
+        return simulation.plan.outlasts()
+                && simulation.world.now() - admittedNanos.getOrDefault(client.instance, 0L) < OutlastFaults.TRIAL_NANOS;
     }
 
     /** Who was removed as crashed. */
@@ -160,6 +171,7 @@ final class Checks {
 
     private void joined(GroupKey group, Member member) {
         UUID instance = member.spec().instance().orElseThrow();
+        admittedNanos.put(instance, simulation.world.now());
         if (!wishes.contains(new Wish(group, member.memberId(), instance))) {
             throw new Violation("validity: " + member.memberId() + " never asked to join " + group);
         }
@@ -256,7 +268,7 @@ final class Checks {
                                         || !client.hasLease()
                                         || simulation.plan.ending().lasts()),
                         Boolean::logicalOr);
-            } else if (in && (!client.alive || client.left)) {
+            } else if (in && (!client.alive || client.left) && !isInItsFirstLongLease(client)) {
                 throw new Violation("completeness: " + client.name() + " is gone, and still in");
             }
         }

@@ -145,7 +145,13 @@ final class LeadChecks {
             boolean known = leader.filter(one -> !one.hasLease()).isPresent()
                     || someoneLeads(agent.group)
                     // a short lease may have ended for an application that only polls
-                    || (leader.filter(Member::hasSeats).isPresent() && anAgentLeads(agent.group));
+                    || (leader.filter(Member::hasSeats).isPresent() && anAgentLeads(agent.group))
+                    // in these plans, an agent that runs commands for shards may have nobody to tell
+                    || (simulation.plan.outlasts()
+                            && simulation.agents().stream()
+                                    .anyMatch(one -> one.group.equals(agent.group)
+                                            && one.options.perShard().isPresent()
+                                            && one.knowsThatItLeads()));
             if (!known) {
                 throw new Violation(
                         "no leader: " + agent.name() + " may lead, but no application leads; the view names "

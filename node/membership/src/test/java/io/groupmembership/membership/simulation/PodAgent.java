@@ -82,6 +82,13 @@ final class PodAgent extends Agent {
         switch (command) {
             case Command.Join join
             when pod.rules.looks() -> join(node, join.joiners().getFirst(), found, answer);
+            // after all nodes have restarted, even the most recent one is behind, and the barrier would wait
+            case Command.Leave leave
+            when simulation.plan.outlasts()
+                    && found.isEmpty()
+                    && leave.incarnation().isPresent()
+                    && !simulation.checks.wasRemoved(leave.incarnation().getAsLong()) ->
+                answer.accept(Optional.empty());
             case Command.Leave leave -> {
                 switch (found.map(member -> pod.rules.goodbye(pod.seen(), member.spec()))
                         .orElse(PodGoodbye.ENDED)) {
