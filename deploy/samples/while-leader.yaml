@@ -13,6 +13,8 @@ spec:
       labels: {app: worker, groupmembership.io/group: jobs}
       annotations:
         groupmembership.io/run: while-leader
+        # a new release must lead and work before it replaces the old one
+        groupmembership.io/trial: "true"
         # optional: the time between SIGTERM and SIGKILL when the pod loses the lead
         groupmembership.io/stop-time: 3s
         # optional: if this fails three times in a row, another pod takes over
@@ -24,7 +26,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: app
-          # replace this with your application. It needs a command, and must have no probes
+          # replace this with your application. Without a command, it needs the annotation groupmembership.io/command
           image: busybox:1
           command: [sh, -c, 'echo "working with token $GM_FENCING_TOKEN"; exec httpd -f -p 8080']
           resources:

@@ -188,6 +188,11 @@ int64_t run_due(const struct run *run);
 // Runs the command whenever the member leads. Returns the launcher's exit code.
 int run_in_pod(int port, const char *program, char **arguments);
 
+// ---- probe.c
+
+// words has the command of the startup probe, if any, and then that of this probe. Returns the exit code.
+int probe(int port, const char *path, int startup_words, char **words);
+
 // ---- machine.c
 
 // Runs the command once, as the agent at the other end of the socket says.

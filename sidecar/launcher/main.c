@@ -40,6 +40,10 @@ int main(int count, char **arguments) {
         && strcmp(arguments[3], "--") == 0) {
         return run(port_of(arguments[2]), arguments + 4);
     }
+    if (count >= 5 && strcmp(arguments[1], "--probe") == 0 && port_of(arguments[2]) != 0 && atoi(arguments[4]) >= 0
+        && atoi(arguments[4]) <= count - 5) {
+        return probe(port_of(arguments[2]), arguments[3], atoi(arguments[4]), arguments + 5);
+    }
     if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
         run_for_agent(atoi(arguments[2]), arguments + 4);
     }
@@ -47,6 +51,7 @@ int main(int count, char **arguments) {
         supervise(atoi(arguments[2]));
     }
     fputs("Usage: gm-launcher --port PORT -- COMMAND      run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
+          "       gm-launcher --probe PORT PATH N WORD...   probe the command if it runs; N words are for its start\n"
           "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"
           "       gm-launcher --supervise FD              say goodbye if that agent is killed\n"
           "       gm-launcher --install FILE              copy this program\n",

@@ -19,6 +19,9 @@ watchNamespaces: []
 # Those of them that may have clusters. The others have only members, and the operator has no right to their Secrets.
 # Empty: all.
 clusterNamespaces: []
+# Whether labelled pods in kube-system get a sidecar. They can't start while the webhook is down, so don't label what the
+# webhook or the nodes need: DNS, the network plugin, or the provisioner of their volumes.
+allowKubeSystem: false
 
 # For all objects of this chart and their pods. They replace none that the chart sets.
 commonLabels: {}

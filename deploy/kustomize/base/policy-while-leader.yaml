@@ -40,7 +40,7 @@ spec:
     - name: reason
       expression: >-
         request.namespace == 'kube-system'
-        ? 'pods in kube-system never get one. Use another namespace'
+        ? 'pods in kube-system get one only with the label, and with allowKubeSystem in the chart. Use another namespace'
         : !has(object.metadata.labels) || !('groupmembership.io/group' in object.metadata.labels)
         ? 'it lacks the label groupmembership.io/group. Add the label to the pod template'
         : 'the operator of groupmembership.io is not installed, or does not manage namespace ' + request.namespace

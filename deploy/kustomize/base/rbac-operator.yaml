@@ -21,7 +21,11 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch]
-  # patch is for the label of the pod that leads its group.
+  # To name the policy that keeps a pod and the nodes apart.
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list, watch]
+  # patch is for the labels of the pod that leads its group, and for the annotations of trials.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, patch]

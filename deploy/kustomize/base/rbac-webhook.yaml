@@ -1,4 +1,4 @@
-# The rights of the webhook: it reads clusters, groups, pods and namespaces, and writes only Leases in its own namespace.
+# The rights of the webhook: it reads clusters, groups, pods, Services and namespaces, and writes only Leases in its own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,6 +10,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  # The address of the nodes, for pods on the host's network.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -103,7 +103,8 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: groupmembership-webhook}
 ---
-# Called only for new pods with the label. Only the controller sets caBundle.
+# Called only for new pods with the label, and for Services that ask to reach only a leader.
+# Only the controller sets caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -137,3 +138,30 @@ webhooks:
     timeoutSeconds: 5
     reinvocationPolicy: IfNeeded
     sideEffects: NoneOnDryRun
+  - name: services.groupmembership.io
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: groupmembership-webhook
+        namespace: groupmembership-system
+        path: /mutate
+    matchConditions:
+      - name: asked
+        expression: >-
+          [object, oldObject].exists(service, service != null && (
+          has(service.metadata.annotations) && 'groupmembership.io/leader-of' in service.metadata.annotations
+          || has(service.metadata.labels) && 'groupmembership.io/leader-of' in service.metadata.labels))
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: [kube-system]
+    rules:
+      - operations: [CREATE, UPDATE]
+        apiGroups: [""]
+        apiVersions: [v1]
+        resources: [services]
+        scope: Namespaced
+    failurePolicy: Fail
+    timeoutSeconds: 5
+    sideEffects: None

@@ -24,6 +24,9 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- with .root.Values.clusterNamespaces -}}
 {{- $_ := set $container "env" (append $container.env (dict "name" "GM_CLUSTER_NAMESPACES" "value" (join "," .))) -}}
 {{- end -}}
+{{- if .root.Values.allowKubeSystem -}}
+{{- $_ := set $container "env" (append $container.env (dict "name" "GM_ALLOW_KUBE_SYSTEM" "value" "true")) -}}
+{{- end -}}
 {{- range $variable := .values.env -}}
 {{- range $container.env -}}
 {{- if eq .name $variable.name -}}{{- fail (printf "%s.env: %s is already set" $container.name .name) -}}{{- end -}}

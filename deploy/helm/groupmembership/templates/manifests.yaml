@@ -45,10 +45,14 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- $owner := printf "%s/%s" (get $there "meta.helm.sh/release-namespace") (get $there "meta.helm.sh/release-name") -}}
 {{- if not (has $owner (list "/" (printf "%s/%s" $.Release.Namespace $.Release.Name))) -}}{{- $objects = list -}}{{- end -}}
 {{- end -}}
-{{- if and $watched (eq $object.kind "MutatingWebhookConfiguration") -}}
-{{- $selector := (first $object.webhooks).namespaceSelector -}}
-{{- $requirement := dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" $watched -}}
-{{- $_ := set $selector "matchExpressions" (append $selector.matchExpressions $requirement) -}}
+{{- if eq $object.kind "MutatingWebhookConfiguration" -}}
+{{- range $object.webhooks -}}
+{{- $requirements := $.Values.allowKubeSystem | default false | ternary list .namespaceSelector.matchExpressions -}}
+{{- if $watched -}}
+{{- $requirements = append $requirements (dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" $watched) -}}
+{{- end -}}
+{{- $_ := set . "namespaceSelector" (empty $requirements | ternary dict (dict "matchExpressions" $requirements)) -}}
+{{- end -}}
 {{- else if and $objects (eq $object.kind "ClusterRoleBinding") (get $boundIn $object.metadata.name) -}}
 {{- /* the same rights, but only in these namespaces */ -}}
 {{- $objects = list -}}

@@ -72,151 +72,80 @@
     - mountPath: /.groupmembership
       name: groupmembership-launcher
       readOnly: true
-- op: remove
-  path: /spec/initContainers/0/env
-- op: remove
-  path: /spec/initContainers/0/livenessProbe
 - op: replace
-  path: /spec/initContainers/0/name
-  value: groupmembership-launcher
-- op: remove
-  path: /spec/initContainers/0/ports
-- op: remove
-  path: /spec/initContainers/0/restartPolicy
-- op: remove
-  path: /spec/initContainers/0/startupProbe
+  path: /spec/initContainers/0/env/5/value
+  value: jobs
 - op: replace
-  path: /spec/initContainers/0/volumeMounts/0/mountPath
-  value: /.groupmembership
-- op: replace
-  path: /spec/initContainers/0/volumeMounts/0/name
-  value: groupmembership-launcher
-- op: remove
-  path: /spec/initContainers/0/volumeMounts/0/readOnly
+  path: /spec/initContainers/0/env/7/value
+  value: $(GM_POD_IP):7118
 - op: add
-  path: /spec/initContainers/0/command
+  path: /spec/initContainers/0/env/14
   value:
-  - /app/gm-launcher
-  - --install
-  - /.groupmembership/gm-launcher
+    name: GM_WHILE_LEADER
+    value: "true"
+- op: add
+  path: /spec/initContainers/0/env/15
+  value:
+    name: GM_STOP_TIME
+    value: 20s
+- op: add
+  path: /spec/initContainers/0/env/16
+  value:
+    name: GM_CHECK
+    value: https://127.0.0.1:8443/health?of=$$(USER)
+- op: add
+  path: /spec/initContainers/0/env/17
+  value:
+    name: GM_CHECK_INTERVAL
+    value: 1500ms
+- op: add
+  path: /spec/initContainers/0/env/18
+  value:
+    name: GM_CHECK_TIMEOUT
+    value: 1s
+- op: add
+  path: /spec/initContainers/0/env/19
+  value:
+    name: GM_CHECK_START
+    value: 2m
+- op: add
+  path: /spec/initContainers/0/env/20
+  value:
+    name: GM_CHECK_FAILURES
+    value: "5"
+- op: add
+  path: /spec/initContainers/0/env/21
+  value:
+    name: GM_CHECK_HOST
+    value: worker.shop.svc
+- op: add
+  path: /spec/initContainers/0/env/22
+  value:
+    name: GM_CHECK_CA
+    value: /var/run/groupmembership-check/ca.crt
+- op: add
+  path: /spec/initContainers/0/volumeMounts/1
+  value:
+    mountPath: /var/run/groupmembership-check
+    name: tls
+    readOnly: true
+- op: add
+  path: /spec/initContainers/0/volumeMounts/2
+  value:
+    mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: false
+- op: add
+  path: /spec/initContainers/0/lifecycle
+  value:
+    postStart:
+      exec:
+        command:
+        - /app/gm-launcher
+        - --install
+        - /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/1
-  value:
-    env:
-    - name: GM_NAMESPACE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.namespace
-    - name: GM_MEMBER_ID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.name
-    - name: GM_POD_UID
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: metadata.uid
-    - name: GM_K8S_NODE
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: spec.nodeName
-    - name: GM_POD_IP
-      valueFrom:
-        fieldRef:
-          apiVersion: v1
-          fieldPath: status.podIP
-    - name: GM_GROUP
-      value: jobs
-    - name: GM_SERVER
-      value: https://main.shop.svc:7700
-    - name: GM_ADDRESS
-      value: $(GM_POD_IP):7118
-    - name: GM_HEARTBEAT_ADDRESS
-      value: $(GM_POD_IP):7118
-    - name: GM_LISTEN
-      value: 127.0.0.1:7117
-    - name: GM_PROBE_LISTEN
-      value: $(GM_POD_IP):7118
-    - name: GM_WHEN_REPLACED
-      value: wait
-    - name: GM_CA
-      value: /var/run/secrets/groupmembership.io/ca.crt
-    - name: GM_TOKEN_FILE
-      value: /var/run/secrets/groupmembership.io/token
-    - name: GM_WHILE_LEADER
-      value: "true"
-    - name: GM_STOP_TIME
-      value: 20s
-    - name: GM_CHECK
-      value: https://127.0.0.1:8443/health?of=$$(USER)
-    - name: GM_CHECK_INTERVAL
-      value: 1500ms
-    - name: GM_CHECK_TIMEOUT
-      value: 1s
-    - name: GM_CHECK_START
-      value: 2m
-    - name: GM_CHECK_FAILURES
-      value: "5"
-    - name: GM_CHECK_HOST
-      value: worker.shop.svc
-    - name: GM_CHECK_CA
-      value: /var/run/groupmembership-check/ca.crt
-    image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 10
-      timeoutSeconds: 5
-    name: groupmembership
-    ports:
-    - containerPort: 7118
-      name: gm-heartbeat
-      protocol: UDP
-    - containerPort: 7118
-      name: gm-health
-      protocol: TCP
-    resources:
-      limits:
-        memory: 96Mi
-      requests:
-        cpu: 10m
-        memory: 48Mi
-    restartPolicy: Always
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      privileged: false
-      readOnlyRootFilesystem: true
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    startupProbe:
-      failureThreshold: 2147483647
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 1
-      timeoutSeconds: 1
-    terminationMessagePolicy: FallbackToLogsOnError
-    volumeMounts:
-    - mountPath: /var/run/secrets/groupmembership.io
-      name: groupmembership-identity
-      readOnly: true
-    - mountPath: /var/run/groupmembership-check
-      name: tls
-      readOnly: true
-- op: add
-  path: /spec/initContainers/2
   value:
     name: migrate
     image: shop/migrate:1

@@ -58,6 +58,9 @@ public record GroupStatus(
     /** Condition: the only endpoint of the spec's Service for the leader is the leader, and it can get traffic. */
     public static final String LEADER_SERVICE_BOUND = "LeaderServiceBound";
 
+    /** Condition: a NetworkPolicy keeps a pod and the nodes apart. Present only while this is true. */
+    public static final String NETWORK_BLOCKED = "NetworkBlocked";
+
     /** Condition: every shard of the spec has an owner. */
     public static final String SHARDS_OWNED = "ShardsOwned";
 

@@ -17,6 +17,7 @@ import io.groupmembership.operator.evidence.UnlabelledPods;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.GroupObjects;
 import io.groupmembership.operator.group.OrphanSweep;
+import io.groupmembership.operator.group.StandbyAdvice;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.injection.GroupClaims;
 import io.groupmembership.operator.injection.WaitingPodEvents;
@@ -142,6 +143,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         every(ORPHANS_EVERY, orphans::sweep);
         every(adder, ORPHANS_EVERY, claims::sweep);
         every(WAITING_EVERY, () -> waiting.sweep(pods.all().flatMap(pod -> pod.waiting().stream())));
+        every(WAITING_EVERY, new StandbyAdvice(objects, events, InstantSource.system())::sweep);
         every(BUNDLES_EVERY, connections::sweep);
         every(BUNDLES_EVERY, () -> rights.sweep(known::containsKey));
         every(WAITING_EVERY, () -> nonMembers.sweep(pods.all(), membership()));

@@ -20,6 +20,7 @@ import io.groupmembership.sidecar.command.Launch;
 import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.heartbeat.MemberAnswers;
+import io.groupmembership.sidecar.localapi.ForwardedProbes;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AddressChoice;
@@ -37,6 +38,7 @@ import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.ExitCode;
 import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
 import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.sidecar.rules.Trial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -51,6 +53,7 @@ import java.util.Optional;
 /** Creates the parts of a member's agent, according to its options. */
 record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, StatusBoard board) {
     private static final Duration POLICY_LIMIT = Duration.ofSeconds(2);
+    private static final Duration TRIAL_FILE_EVERY = Duration.ofMillis(500);
 
     int joinOnce(PrintStream out) throws InterruptedException {
         Errand.End end = live();
@@ -193,6 +196,29 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
             return Optional.empty();
         }
         return Optional.of(serving("--probe-listen", options.probeListen().get(), at -> new ProbeApi(at, board)));
+    }
+
+    Optional<ForwardedProbes> forwardedProbes() throws IOException {
+        Optional<HostPort> place = options.pod().forwardAt();
+        return place.isEmpty()
+                ? Optional.empty()
+                : Optional.of(serving("GM_FORWARD_PORT", place.get(), at -> new ForwardedProbes(at, board, errors)));
+    }
+
+    /** Follows the trial until it is passed. */
+    Optional<Worker> trialWatcher() {
+        return options.pod()
+                .trial()
+                .map(trial -> new Worker("trial", () -> {
+                    if (trial.isPassedElsewhere()) {
+                        board.tell(agent -> agent.trial().passedElsewhere());
+                    }
+                    if (board.await(agent -> Optional.of(agent.trial()).filter(Trial::isPassed), TRIAL_FILE_EVERY)
+                            .isPresent()) {
+                        errors.say("this release has passed its trial");
+                        Thread.currentThread().interrupt();
+                    }
+                }));
     }
 
     private boolean probesComeWithHeartbeats() {

@@ -6,6 +6,7 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.OnFence;
 import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.sidecar.rules.StopMethod;
@@ -60,6 +61,7 @@ record AgentOptions(
         int maxShards,
         Optional<CheckOptions> check,
         StopMethod stop,
+        PodOptions pod,
         List<String> command)
         implements Settings {
     /** The member's name for people: group/memberId, preceded by the namespace unless it is the default. */
@@ -71,6 +73,16 @@ record AgentOptions(
     @Override
     public boolean isPod() {
         return metadata.containsKey(PodRun.POD_UID);
+    }
+
+    @Override
+    public List<DeclaredProbe> probes() {
+        return pod.probes();
+    }
+
+    @Override
+    public Optional<Duration> trial() {
+        return pod.trial().map(PodOptions.TrialOptions::time);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.Signals;
 import io.groupmembership.sidecar.command.Supervisor;
+import io.groupmembership.sidecar.localapi.ForwardedProbes;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.ErrorLines;
@@ -102,10 +103,13 @@ public final class Main {
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
         Optional<Worker> checker = Optional.empty();
+        Optional<ForwardedProbes> forwarded = Optional.empty();
+        Optional<Worker> trial = member.trialWatcher();
         try {
             checker = member.checker();
             localApi = member.localApi();
             probeApi = member.probeApi();
+            forwarded = member.forwardedProbes();
             return new Agent(board, member.launch(), member.recordPromises(arguments), lines, errors).run(member::live);
         } catch (TlsException e) {
             errors.say("--check-ca: " + ErrorLines.describe(e));
@@ -117,6 +121,8 @@ public final class Main {
             checker.ifPresent(Worker::closeAndWait);
             localApi.ifPresent(LocalApi::close);
             probeApi.ifPresent(ProbeApi::close);
+            forwarded.ifPresent(ForwardedProbes::close);
+            trial.ifPresent(Worker::close);
         }
     }
 

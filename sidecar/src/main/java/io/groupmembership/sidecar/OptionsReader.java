@@ -203,6 +203,7 @@ final class OptionsReader {
                 applicationCheck(mode.get()),
                 new SupervisionOptions(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
+                command.isEmpty() && isSet("--while-leader") ? PodOptions.read(environment) : PodOptions.NONE,
                 command);
     }
 

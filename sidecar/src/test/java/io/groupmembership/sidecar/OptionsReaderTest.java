@@ -113,6 +113,7 @@ class OptionsReaderTest {
                         Limits.SHARDS,
                         java.util.Optional.empty(),
                         StopMethod.USUAL,
+                        PodOptions.NONE,
                         List.of("./server", "--group", "other")));
         assertThat(options.memberName()).isEqualTo("prod/g/a");
     }

@@ -149,6 +149,7 @@ final class KubernetesCheck {
         webhook();
         clusters();
         pods();
+        blockedGroups();
         refusedPods();
         labelsWithoutEffect();
     }
@@ -350,6 +351,21 @@ final class KubernetesCheck {
                     "no sidecar, and so never the lead, for " + Count.of(others.size(), "pod") + ": " + named(others),
                     "only a pod that is created with the label gets a sidecar: label the pod template"));
         }
+    }
+
+    /** The operator's message names the NetworkPolicy, and then gives the command that lets the nodes through. */
+    private void blockedGroups() {
+        kubectl(
+                        "get",
+                        "groups.groupmembership.io",
+                        "--all-namespaces",
+                        "-o",
+                        "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}: {.status.conditions[?(@.type==\"NetworkBlocked\")].message}{\"\\n\"}{end}")
+                .lines()
+                .map(line -> line.split("\\. ", 2))
+                .filter(parts -> parts.length == 2)
+                .limit(MAX_NAMED)
+                .forEach(parts -> findings.add(Finding.failed("group " + parts[0], parts[1])));
     }
 
     /** The controller of a refused pod has an event with the reason, for an hour. */

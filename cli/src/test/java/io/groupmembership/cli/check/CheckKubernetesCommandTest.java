@@ -72,6 +72,7 @@ final class CheckKubernetesCommandTest {
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
         answer("get-pods", "shop/web-0|groupmembership||web|web\nshop/web-1|istio-proxy groupmembership||web|web\n");
         answer("get-events", "shop/web: exceeded quota\n");
+        answer("get-groups.groupmembership.io", "shop/web: \n");
         answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");
         answer("get-deployments,statefulsets", "shop/web payments\n");
 
@@ -103,6 +104,7 @@ final class CheckKubernetesCommandTest {
                 """);
         answer("get-events", "shop/web: admission webhook \"pods.groupmembership.io\" denied the request: no\n");
         answer("get-deployments,statefulsets", "shop/web payments\nshop/mine \n");
+        answer("get-groups.groupmembership.io", "shop/web: NetworkPolicy a.b blocks it. To allow that, run: this\n");
 
         GmRun run = check();
 
@@ -116,6 +118,7 @@ final class CheckKubernetesCommandTest {
                 .contains("-> kubectl describe pods -n system -l app.kubernetes.io/name=groupmembership-webhook")
                 .contains("failed   the API server does not trust the webhook's certificate")
                 .contains("failed   cluster shop/demo: exceeded quota\n         -> kubectl describe gmc -n shop demo")
+                .contains("failed   group shop/web: NetworkPolicy a.b blocks it\n         -> To allow that, run: this")
                 .contains("warning  pods were refused in the last hour: shop/web: admission webhook")
                 .contains("warning  the label groupmembership.io/group has no effect on shop/mine\n")
                 .contains("warning  not yet members: 1 pod whose application is not running: shop/web-0"

@@ -113,7 +113,7 @@ record ClusterNames(String namespace, String name) {
 
     /** Selects the StatefulSet's pods. */
     Map<String, String> selector() {
-        return Map.of("app.kubernetes.io/name", "groupmembership-node", CLUSTER_LABEL, name);
+        return Map.of("app.kubernetes.io/name", ClusterKey.NODE_APPLICATION, CLUSTER_LABEL, name);
     }
 
     /** The same as text, which the scale subresource requires. */
@@ -125,19 +125,13 @@ record ClusterNames(String namespace, String name) {
     }
 
     Map<String, String> labels() {
-        Map<String, String> labels = new HashMap<>(labelsWithoutOwner());
-        labels.put(INSTANCE_LABEL, name);
-        return Map.copyOf(labels);
+        return new ClusterKey(namespace, name).nodeLabels();
     }
 
     /** Omits the instance label: Argo CD deletes objects that have it, have no owner, and are not in its repository. */
     Map<String, String> labelsWithoutOwner() {
-        return Map.of(
-                "app.kubernetes.io/name",
-                "groupmembership-node",
-                "app.kubernetes.io/managed-by",
-                "operator.groupmembership.io",
-                CLUSTER_LABEL,
-                name);
+        Map<String, String> labels = new HashMap<>(labels());
+        labels.remove(INSTANCE_LABEL);
+        return Map.copyOf(labels);
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.group;
 
+import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
 import io.groupmembership.operator.kubernetes.ClusterKey;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param binding of the Service that follows the members; empty if the object names none
  * @param leaderBinding of the Service that follows the leader; empty if the object names none
  * @param shards empty if the object has none, or the nodes were not asked yet
+ * @param blockage the NetworkPolicy that keeps a pod out, if there is one
  * @param alsoIn other clusters with members in a group of the same name
  * @param createAt the earliest time at which a missing object may be created
  */
@@ -39,6 +41,7 @@ record GroupFacts(
         Optional<ServiceBinding> binding,
         Optional<ServiceBinding> leaderBinding,
         Optional<ShardsSeen> shards,
+        Optional<Finding> blockage,
         List<ClusterKey> alsoIn,
         Instant createAt,
         Instant now) {

@@ -1,6 +1,7 @@
 package io.groupmembership.operator.group;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.GroupStatus;
@@ -83,6 +84,9 @@ final class GroupHealth {
             faults.add(roster.podsOut() + (roster.podsOut() == 1 ? " pod is out" : " pods are out"));
         }
         Optional.of(states(roster, true)).filter(text -> !text.isEmpty()).ifPresent(faults::add);
+        Conditions.find(status.conditions(), GroupStatus.NETWORK_BLOCKED)
+                .ifPresent(blocked -> faults.add(blocked.getMessage().split("\\. ", 2)[0] + ": see the condition "
+                        + GroupStatus.NETWORK_BLOCKED));
         if (group.members() > 0) {
             faults.addAll(failed(status, OF_WORK));
         }

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * Mirrors the groups of one cluster into Kubernetes while it is open. Changes at the nodes and in Kubernetes mark the
  * affected objects, and a {@link WriteScheduler} checks and writes them. EndpointSlices come first, because traffic
  * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses,
- * events about leaders and removals, the labels of leaders' pods, shards, and who is silent.
+ * events about leaders and removals, the labels of leaders' pods, shards, who is silent, and trials.
  *
  * <p>Nothing is written before all objects are known. Nothing is concluded from the absence of a member before all
  * groups are known.
@@ -49,6 +49,7 @@ public final class GroupMirror implements AutoCloseable {
     private static final WorkQueue.Limits LEADERS = new WorkQueue.Limits(Duration.ofSeconds(1), 4);
     private static final WorkQueue.Limits SILENCES = new WorkQueue.Limits(Duration.ofSeconds(2), 1);
     private static final WorkQueue.Limits LABELS = new WorkQueue.Limits(Duration.ofMillis(200), 4);
+    private static final WorkQueue.Limits TRIALS = new WorkQueue.Limits(Duration.ofMillis(300), 4);
     private static final int SLICE_TURNS_A_SECOND = 20;
     /** Most checks find the same leader as before, and write nothing. */
     private static final int LEADER_TURNS_A_SECOND = 200;
@@ -70,6 +71,7 @@ public final class GroupMirror implements AutoCloseable {
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> removals;
     private final WriteScheduler.Queue<GroupKey> labels;
+    private final WriteScheduler.Queue<GroupKey> trials;
     private final WriteScheduler.Queue<GroupKey> leaderEvents;
     private final RemovalWork removalWork;
     private final LeaderWork leaderWork;
@@ -145,6 +147,19 @@ public final class GroupMirror implements AutoCloseable {
                 "heir",
                 new WorkQueue<>(objects.groupWrites(), LEADERS),
                 new HeirWork(cluster, objects, api, new GroupWriter(kubernetes), events));
+        this.trials = scheduler.queue(
+                "trial",
+                new WorkQueue<>(objects.groupWrites(), TRIALS),
+                new TrialWork(
+                        cluster.key(),
+                        objects,
+                        follower,
+                        silences,
+                        policyWork,
+                        api,
+                        new PodPatches(kubernetes),
+                        events,
+                        clock));
         this.changes = new ObjectChanges(
                 cluster.key(),
                 objects,
@@ -155,6 +170,7 @@ public final class GroupMirror implements AutoCloseable {
                 heirs,
                 statuses,
                 labels,
+                trials,
                 policyWork,
                 statusWork,
                 labelWork);
@@ -235,6 +251,9 @@ public final class GroupMirror implements AutoCloseable {
             for (GroupKey key : groups) {
                 statuses.changed(key);
                 labels.changed(key);
+                if (objects.hasTrials(key)) {
+                    trials.changed(key);
+                }
                 if (policyWork.viewChanged(
                         key,
                         follower.read(known -> known.summary(key, 0))

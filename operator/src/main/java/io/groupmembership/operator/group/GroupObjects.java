@@ -3,6 +3,7 @@ package io.groupmembership.operator.group;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.Group;
@@ -56,10 +57,15 @@ public final class GroupObjects implements AutoCloseable {
     private final SlimInformer<Service, ServiceInfo> services;
     private final SlimInformer<EndpointSlice, SliceInfo> slices;
     private final SlimInformer<Namespace, NamespaceInfo> namespaces;
+
+    /** Only for explanations, so nothing waits for these. */
+    private final SlimInformer<NetworkPolicy, Blockage.Policy> networkPolicies;
+
     private final InverseIndex<ServiceKey, GroupKey> groupsByService = new InverseIndex<>();
     private final InverseIndex<ServiceKey, String> slicesByService = new InverseIndex<>();
     private final InverseIndex<GroupKey, UUID> labelledPods = new InverseIndex<>();
     private final InverseIndex<GroupKey, UUID> podsByGroup = new InverseIndex<>();
+    private final InverseIndex<GroupKey, UUID> trialPods = new InverseIndex<>();
     /** Clusters with members in a group whose object belongs to another cluster. */
     private final InverseIndex<GroupKey, ClusterKey> alsoIn = new InverseIndex<>();
 
@@ -91,6 +97,10 @@ public final class GroupObjects implements AutoCloseable {
                 SliceObjects::read,
                 EndpointSlice::new);
         this.namespaces = new SlimInformer<>(kubernetes.namespaces(), NamespaceInfo::of, Namespace::new);
+        this.networkPolicies = new SlimInformer<>(
+                watched.select(kubernetes.network().v1().networkPolicies(), all -> all),
+                Blockage.Policy::of,
+                NetworkPolicy::new);
         groups.addListener(this::indexGroup);
         slices.addListener(this::indexSlice);
         pods.addListener(this::indexPod);
@@ -102,6 +112,7 @@ public final class GroupObjects implements AutoCloseable {
         services.start();
         slices.start();
         namespaces.start();
+        networkPolicies.start();
     }
 
     public boolean hasSynced() {
@@ -130,7 +141,11 @@ public final class GroupObjects implements AutoCloseable {
 
     private void indexPod(Optional<PodInfo> before, Optional<PodInfo> after) {
         index(podsByGroup, before, after);
-        index(labelledPods, before, after.filter(pod -> pod.lead().isLabelled()));
+        index(labelledPods, before, after.filter(PodInfo::hasOurLabels));
+        index(
+                trialPods,
+                before,
+                after.filter(pod -> pod.lead().trial().isPresent() || pod.lead().held()));
     }
 
     private static void index(InverseIndex<GroupKey, UUID> index, Optional<PodInfo> before, Optional<PodInfo> after) {
@@ -155,6 +170,15 @@ public final class GroupObjects implements AutoCloseable {
     /** The pods of a group that have the leader's label. */
     Stream<PodInfo> labelledAsLeader(GroupKey group) {
         return labelledPods.of(group).stream().flatMap(uid -> pods.byUid(uid).stream());
+    }
+
+    /** Whether a pod of the group has a trial, or is drained because of one. */
+    boolean hasTrials(GroupKey group) {
+        return !trialPods.of(group).isEmpty();
+    }
+
+    SlimInformer<NetworkPolicy, Blockage.Policy> networkPolicies() {
+        return networkPolicies;
     }
 
     static ServiceKey service(SliceInfo slice) {
@@ -279,5 +303,6 @@ public final class GroupObjects implements AutoCloseable {
         services.close();
         slices.close();
         namespaces.close();
+        networkPolicies.close();
     }
 }

@@ -182,6 +182,7 @@ sealed interface GroupStatusDecision {
             conditions =
                     with(conditions, facts.shards().map(ShardsSeen::finding), GroupStatus.SHARDS_OWNED, facts, object);
         }
+        conditions = with(conditions, facts.blockage(), GroupStatus.NETWORK_BLOCKED, facts, object);
         return with(conditions, conflict(facts), CONFLICT, facts, object);
     }
 

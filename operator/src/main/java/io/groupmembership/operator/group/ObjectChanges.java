@@ -28,6 +28,7 @@ final class ObjectChanges implements AutoCloseable {
     private final WriteScheduler.Queue<GroupKey> heirs;
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> labels;
+    private final WriteScheduler.Queue<GroupKey> trials;
     private final PolicyWork policyWork;
     private final StatusWork statusWork;
     private final LabelWork labelWork;
@@ -37,6 +38,7 @@ final class ObjectChanges implements AutoCloseable {
     private final SlimInformer.Listener<SliceInfo> sliceListener = this::sliceChanged;
     private final SlimInformer.Listener<NamespaceInfo> namespaceListener = this::namespaceChanged;
     private final SlimInformer.Listener<PodInfo> podListener = this::podChanged;
+    private final SlimInformer.Listener<Blockage.Policy> networkListener = this::networkChanged;
     private final GroupObjects.ConflictListener conflictListener = this::conflictChanged;
 
     ObjectChanges(
@@ -49,6 +51,7 @@ final class ObjectChanges implements AutoCloseable {
             WriteScheduler.Queue<GroupKey> heirs,
             WriteScheduler.Queue<GroupKey> statuses,
             WriteScheduler.Queue<GroupKey> labels,
+            WriteScheduler.Queue<GroupKey> trials,
             PolicyWork policyWork,
             StatusWork statusWork,
             LabelWork labelWork) {
@@ -61,6 +64,7 @@ final class ObjectChanges implements AutoCloseable {
         this.heirs = heirs;
         this.statuses = statuses;
         this.labels = labels;
+        this.trials = trials;
         this.policyWork = policyWork;
         this.statusWork = statusWork;
         this.labelWork = labelWork;
@@ -72,6 +76,7 @@ final class ObjectChanges implements AutoCloseable {
         objects.slices().addListener(sliceListener);
         objects.namespaces().addListener(namespaceListener);
         objects.pods().addListener(podListener);
+        objects.networkPolicies().addListener(networkListener);
         objects.addConflictListener(conflictListener);
     }
 
@@ -82,6 +87,7 @@ final class ObjectChanges implements AutoCloseable {
         objects.slices().removeListener(sliceListener);
         objects.namespaces().removeListener(namespaceListener);
         objects.pods().removeListener(podListener);
+        objects.networkPolicies().removeListener(networkListener);
         objects.removeConflictListener(conflictListener);
     }
 
@@ -142,6 +148,10 @@ final class ObjectChanges implements AutoCloseable {
     private void podChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
         labelWork.podChanged(before, after).forEach(labels::changed);
         Stream.concat(before.stream(), after.stream())
+                .map(GroupObjects::groupOf)
+                .filter(objects::hasTrials)
+                .forEach(trials::changed);
+        Stream.concat(before.stream(), after.stream())
                 .filter(pod -> pod.cluster().equals(Optional.of(cluster))
                         || objects.group(GroupObjects.groupOf(pod))
                                 .filter(this::isOwn)
@@ -158,6 +168,15 @@ final class ObjectChanges implements AutoCloseable {
                 .filter(this::isOwn)
                 .flatMap(GroupObject::services)
                 .forEach(slices::changed);
+    }
+
+    private void networkChanged(Optional<Blockage.Policy> before, Optional<Blockage.Policy> after) {
+        String namespace = before.or(() -> after).orElseThrow().namespace();
+        objects.groups()
+                .all()
+                .map(GroupObject::key)
+                .filter(key -> key.namespace().equals(namespace))
+                .forEach(statuses::refresh);
     }
 
     private void namespaceChanged(Optional<NamespaceInfo> before, Optional<NamespaceInfo> after) {
@@ -185,6 +204,9 @@ final class ObjectChanges implements AutoCloseable {
         });
         objects.pods().all().map(GroupObjects::groupOf).distinct().filter(which).forEach(key -> {
             labels.refresh(key);
+            if (objects.hasTrials(key)) {
+                trials.refresh(key);
+            }
             statuses.refresh(key);
         });
         objects.slices().all().map(GroupObjects::service).forEach(slices::refresh);

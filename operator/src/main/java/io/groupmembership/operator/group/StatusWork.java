@@ -1,5 +1,9 @@
 package io.groupmembership.operator.group;
 
+import io.groupmembership.crds.Conditions.Finding;
+import io.groupmembership.crds.CurrentGroup;
+import io.groupmembership.crds.CurrentGroup.MemberStatus;
+import io.groupmembership.crds.CurrentGroup.PodOut;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.GroupFacts.Reach;
@@ -10,18 +14,25 @@ import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
 import io.groupmembership.operator.group.follow.MirroredGroups;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.PodNamespace;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodAbsence;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.api.MemberState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /** Carries out the {@link GroupStatusDecision} of each group. */
@@ -133,11 +144,43 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 object.flatMap(named -> named.service().map(service -> slices.binding(named, service))),
                 object.flatMap(named -> named.leaderService().map(service -> slices.binding(named, service))),
                 object.flatMap(shards::seen),
+                blockage(key, awaited, seen.roster()),
                 List.copyOf(objects.alsoIn(key)),
                 object.isPresent()
                         ? now
                         : creation.earliest(key, follower.read(groups -> groups.members(key)), awaited, now),
                 now);
+    }
+
+    private Optional<Finding> blockage(GroupKey key, List<PodInfo> pods, Roster roster) {
+        Set<String> out = roster.out().stream().map(PodOut::name).collect(Collectors.toSet());
+        Set<String> silent = roster.listed().stream()
+                .filter(member -> MemberState.SILENT.words().equals(member.state()))
+                .map(MemberStatus::name)
+                .collect(Collectors.toSet());
+        Predicate<PodInfo> isSilent = pod -> silent.contains(pod.name()) || silences.wasRemoved(pod);
+        List<PodInfo> troubled = pods.stream()
+                .filter(pod -> pod.injected()
+                        && (out.contains(pod.name()) || isSilent.test(pod))
+                        && pod.run().isPresent())
+                .sorted(Comparator.comparing(PodInfo::name))
+                .limit(CurrentGroup.MAX_LISTED)
+                .toList();
+        if (troubled.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Blockage.Policy> all = objects.networkPolicies()
+                .all()
+                .filter(policy -> policy.namespace().equals(key.namespace()))
+                .toList();
+        Blockage blockage = new Blockage(
+                cluster.key(),
+                objects.namespace(cluster.key().namespace())
+                        .map(PodNamespace::labels)
+                        .orElse(Map.of()));
+        return troubled.stream()
+                .flatMap(pod -> blockage.of(pod, isSilent.test(pod), out.contains(pod.name()), all).stream())
+                .findFirst();
     }
 
     private record Seen(Optional<GroupSummary> group, Optional<Long> token, Roster roster) {}

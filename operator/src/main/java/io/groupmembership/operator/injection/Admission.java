@@ -26,7 +26,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Answers an AdmissionReview (admission.k8s.io/v1). Every request gets an answer: an error if the body is not a review,
- * permission if it is not about creating a pod, a refusal if the pod is unreadable.
+ * permission if it is about neither a new pod nor a Service, a refusal if the pod is unreadable.
  */
 final class Admission {
     private static final Logger LOG = Logger.getLogger(Admission.class);
@@ -58,7 +58,11 @@ final class Admission {
         if (uid.isEmpty()) {
             return new AdmissionAnswer.NoReview("request.uid is required");
         }
-        return createsPod(request)
+        if (isAbout("services", request)) {
+            return narrowed(uid, request);
+        }
+        return isAbout("pods", request)
+                        && "CREATE".equals(request.path("operation").asText())
                 ? answer(
                         uid,
                         request.path("namespace").asText(),
@@ -67,11 +71,26 @@ final class Admission {
                 : reviewed(allowed(uid), "notOurs");
     }
 
-    private static boolean createsPod(JsonNode request) {
+    private static AdmissionAnswer narrowed(String uid, JsonNode request) {
+        try {
+            return reviewed(
+                    patched(uid, LeaderService.patch(request.path("object"), request.path("oldObject")), List.of()),
+                    "service");
+        } catch (RefusedException e) {
+            return reviewed(
+                    denied(
+                            uid,
+                            e.refusal().reason().code(),
+                            "Invalid",
+                            e.refusal().message()),
+                    e.refusal().reason().word());
+        }
+    }
+
+    private static boolean isAbout(String kind, JsonNode request) {
         JsonNode resource = request.path("resource");
-        return "CREATE".equals(request.path("operation").asText())
-                && resource.path("group").asText().isEmpty()
-                && "pods".equals(resource.path("resource").asText())
+        return resource.path("group").asText().isEmpty()
+                && kind.equals(resource.path("resource").asText())
                 && request.path("subResource").asText().isEmpty();
     }
 

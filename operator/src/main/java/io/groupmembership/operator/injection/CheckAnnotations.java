@@ -9,6 +9,7 @@ import io.groupmembership.operator.injection.Refusal.Reason;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,6 +84,11 @@ record CheckAnnotations(SequencedMap<String, String> settings, Optional<VolumeMo
                         .withMountPath(CA_MOUNT.toString())
                         .withReadOnly(true)
                         .build()));
+    }
+
+    /** Zero unless the pod names one. */
+    static Duration startTime(Map<String, String> annotations) throws RefusedException {
+        return DurationAnnotation.read(annotations, START).orElse(Duration.ZERO);
     }
 
     private static URI url(String text) throws RefusedException {

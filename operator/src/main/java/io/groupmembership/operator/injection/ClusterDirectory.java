@@ -2,6 +2,7 @@ package io.groupmembership.operator.injection;
 
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,8 +14,13 @@ public interface ClusterDirectory {
         /**
          * @param clusters of all namespaces
          * @param groups finds a group in the namespace
+         * @param addresses reads the address of a cluster's Service
          */
-        record Known(PodNamespace namespace, List<GroupMembershipCluster> clusters, Function<String, KnownGroup> groups)
+        record Known(
+                PodNamespace namespace,
+                List<GroupMembershipCluster> clusters,
+                Function<String, KnownGroup> groups,
+                Function<ClusterKey, Optional<String>> addresses)
                 implements Reading {
             public Known {
                 clusters = List.copyOf(clusters);

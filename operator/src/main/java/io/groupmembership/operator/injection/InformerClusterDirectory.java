@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,8 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
                                 .toList(),
                         group -> groups.get(namespace, group)
                                 .map(GroupInfo::known)
-                                .orElse(KnownGroup.WITHOUT_OBJECT)))
+                                .orElse(KnownGroup.WITHOUT_OBJECT),
+                        this::address))
                 .orElseGet(() -> new Reading.Unknown("can't read namespace " + namespace));
     }
 
@@ -106,6 +108,14 @@ public final class InformerClusterDirectory implements ClusterDirectory, AutoClo
         clusters.forEach(SharedIndexInformer::close);
         namespaces.close();
         groups.close();
+    }
+
+    private Optional<String> address(ClusterKey cluster) {
+        return Optional.ofNullable(client.services()
+                        .inNamespace(cluster.namespace())
+                        .withName(cluster.name())
+                        .get())
+                .map(service -> service.getSpec().getClusterIP());
     }
 
     private Optional<Namespace> find(String name) {

@@ -1,7 +1,9 @@
 package io.groupmembership.operator.injection;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Heartbeat;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
  * Decides about a pod that is being created, only from the pod, its namespace, its group and the clusters.
  *
  * <ol>
- *   <li>A pod without our label, a pod in {@code kube-system}, and the mirror of a static pod are never changed.
+ *   <li>A pod without our label, a pod in {@code kube-system} unless that is allowed, and the mirror of a static pod are never changed.
  *   <li>A pod that already has our sidecar is left as it is, if its cluster still accepts it: the pod may be a copy, or
  *       come from a backup. A {@link RestoredPod} may need more. The sidecar's place among the init containers does not matter. We put it first. If another
  *       webhook then puts a container in front (a mesh's proxy, network setup), it stays there, because two webhooks
@@ -63,7 +65,7 @@ public sealed interface InjectionDecision {
         if (group.isEmpty()) {
             return new NotOurs("it has no label " + MemberPod.GROUP_LABEL, false);
         }
-        Optional<String> exemption = PodRules.exemption(pod, namespace.name());
+        Optional<String> exemption = PodRules.exemption(pod, namespace.name(), settings.allowsKubeSystem());
         if (exemption.isPresent()) {
             return new NotOurs(exemption.get(), true);
         }
@@ -79,7 +81,8 @@ public sealed interface InjectionDecision {
                 }
                 return decision;
             }
-            PodRules.check(pod, group.get());
+            PodRules.checkGroup(group.get());
+            PodRules.check(pod, SidecarPorts.of(pod));
             MemberOptions options = MemberOptions.read(pod);
             GroupMembershipCluster cluster = ClusterChoice.of(
                     options.cluster(),
@@ -99,13 +102,24 @@ public sealed interface InjectionDecision {
             ClusterDirectory.Reading.Known known,
             MemberOptions options,
             GroupMembershipCluster cluster,
-            InjectionSettings settings) {
+            InjectionSettings settings)
+            throws RefusedException {
         PodNamespace namespace = known.namespace();
         Heartbeat heartbeat = known.groups().apply(group).spec().heartbeatIn(cluster.getSpec());
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage() : template.image();
-        Map<String, String> annotations = new TreeMap<>(MeshAnnotations.of(MemberPod.annotations(pod), namespace));
+        SidecarPorts ports = SidecarPorts.of(pod);
+        boolean forwardsProbes = options.whileLeader()
+                .filter(run -> !run.probes().declared().isEmpty())
+                .isPresent();
+        List<Integer> inbound =
+                forwardsProbes ? List.of(ports.heartbeat(), MemberPod.FORWARD_PORT) : List.of(ports.heartbeat());
+        Map<String, String> annotations =
+                new TreeMap<>(MeshAnnotations.of(MemberPod.annotations(pod), namespace, inbound));
+        options.whileLeader()
+                .flatMap(WhileLeader::trial)
+                .ifPresent(trial -> annotations.put(PodTrial.LIMIT_ANNOTATION, DurationAnnotation.text(trial.limit())));
         annotations.put(MemberPod.INJECTED_ANNOTATION, image);
         if (options.cluster().isEmpty()) {
             annotations.put(MemberPod.CLUSTER_ANNOTATION, key.seenFrom(namespace.name()));
@@ -126,18 +140,42 @@ public sealed interface InjectionDecision {
                 SidecarUser.of(pod),
                 !IstioProxy.isAddedTo(pod, namespace),
                 options.readiness().orElse(template.readinessOrDefault()),
+                ports,
+                nodesAlias(pod, key, known),
                 options.applicationPort(),
                 options.metadata(),
                 options.passesThrough(),
                 options.whileLeader(),
                 annotations,
-                Stream.of(
-                                notReadyWarning(key, cluster),
-                                startupWarning(options),
-                                stopTimeWarning,
-                                options.whileLeader().flatMap(_ -> StopAnnotations.warning(pod)))
-                        .flatMap(Optional::stream)
+                Stream.concat(
+                                Stream.of(
+                                                notReadyWarning(key, cluster),
+                                                PodRules.warning(namespace.name()),
+                                                startupWarning(options),
+                                                stopTimeWarning)
+                                        .flatMap(Optional::stream),
+                                options.whileLeader().stream()
+                                        .flatMap(run -> WhileLeader.warnings(
+                                                pod, run.trial().isPresent())
+                                                .stream()))
                         .toList());
+    }
+
+    /** A pod on the host's network usually lacks the cluster's DNS. An alias keeps the name that TLS verifies. */
+    private static Optional<HostAlias> nodesAlias(Pod pod, ClusterKey cluster, ClusterDirectory.Reading.Known known)
+            throws RefusedException {
+        PodSpec spec = MemberPod.spec(pod);
+        if (!Boolean.TRUE.equals(spec.getHostNetwork()) || "ClusterFirstWithHostNet".equals(spec.getDnsPolicy())) {
+            return Optional.empty();
+        }
+        String address = known.addresses()
+                .apply(cluster)
+                .orElseThrow(
+                        () -> new RefusedException(
+                                Refusal.Reason.HOST_NETWORK,
+                                "a pod on the host's network needs the address of Service " + cluster
+                                        + ", which does not exist yet: try again, or set spec.dnsPolicy to ClusterFirstWithHostNet"));
+        return Optional.of(new HostAlias(List.of(cluster.clientHost()), address));
     }
 
     private static Optional<String> startupWarning(MemberOptions options) {

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.groupmembership.crds.ImagePullPolicy;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param pullSecrets for the image, in the namespace of the pod
  * @param user of the sidecar; empty if Kubernetes chooses it
  * @param startupProbe whether the application starts only once the sidecar answers
+ * @param nodesAlias the address of the nodes, for a pod without the cluster's DNS
  * @param applicationPort the application's port on the pod's address
  * @param metadata as {@code key=value,key=value}, or empty
  * @param passesThrough whether the application may use the sidecar's identity for other groups and for keys
@@ -36,6 +38,8 @@ public record InjectionPlan(
         Optional<Long> user,
         boolean startupProbe,
         Readiness readiness,
+        SidecarPorts ports,
+        Optional<HostAlias> nodesAlias,
         int applicationPort,
         String metadata,
         boolean passesThrough,

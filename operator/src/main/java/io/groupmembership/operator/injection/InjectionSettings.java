@@ -1,4 +1,4 @@
 package io.groupmembership.operator.injection;
 
 /** @param sidecarImage the default if a cluster names none */
-public record InjectionSettings(String sidecarImage) {}
+public record InjectionSettings(String sidecarImage, boolean allowsKubeSystem) {}

@@ -22,7 +22,7 @@ class InjectionWiring {
     @Singleton
     @DefaultBean
     InjectionSettings settings(OperatorSettings settings) {
-        return new InjectionSettings(settings.sidecarImage());
+        return new InjectionSettings(settings.sidecarImage(), settings.allowKubeSystem());
     }
 
     @Produces

@@ -1,7 +1,8 @@
 package io.groupmembership.operator.injection;
 
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.Lifecycle;
+import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
@@ -12,11 +13,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a pod needs to run its command only while it leads. An init container copies the launcher from the sidecar's image
- * into a volume, and the launcher goes in front of the command.
+ * What a pod needs to run its command only while it leads. The sidecar's container copies the launcher into a volume,
+ * and the launcher goes in front of the command.
  */
 final class Launcher {
-    /** Of the init container and the volume. */
+    /** Of the volume, and of the init container that filled it in earlier releases. */
     static final String NAME = "groupmembership-launcher";
 
     private static final String IN_IMAGE = "/app/gm-launcher";
@@ -35,21 +36,30 @@ final class Launcher {
                 .anyMatch(words -> words.contains(PATH));
     }
 
-    /** It runs before the sidecar, so the same resources add nothing to those of the pod. */
-    static Container installer(Container sidecar) {
-        return new ContainerBuilder()
-                .withName(NAME)
-                .withImage(sidecar.getImage())
-                .withImagePullPolicy(sidecar.getImagePullPolicy())
+    /** The kubelet starts no other container before this hook has ended. An init container would cost a second more. */
+    static Lifecycle installer() {
+        return new LifecycleBuilder()
+                .withNewPostStart()
+                .withNewExec()
                 .withCommand(IN_IMAGE, "--install", PATH)
-                .withResources(sidecar.getResources())
-                .withSecurityContext(sidecar.getSecurityContext())
-                .withTerminationMessagePolicy(sidecar.getTerminationMessagePolicy())
-                .addNewVolumeMount()
-                .withName(NAME)
-                .withMountPath(DIRECTORY)
-                .endVolumeMount()
+                .endExec()
+                .endPostStart()
                 .build();
+    }
+
+    /** Stands in for the commands of a startup probe and of another probe; either may be empty. */
+    static List<String> probe(String path, List<String> ofStartup, List<String> own) {
+        return Stream.of(
+                        List.of(
+                                PATH,
+                                "--probe",
+                                Integer.toString(MemberPod.FORWARD_PORT),
+                                path,
+                                Integer.toString(ofStartup.size())),
+                        ofStartup,
+                        own)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** In memory, because the cluster autoscaler does not move pods with other local storage. */
@@ -63,11 +73,11 @@ final class Launcher {
                 .build();
     }
 
-    static VolumeMount mount() {
+    static VolumeMount mount(boolean readOnly) {
         return new VolumeMountBuilder()
                 .withName(NAME)
                 .withMountPath(DIRECTORY)
-                .withReadOnly(true)
+                .withReadOnly(readOnly)
                 .build();
     }
 }

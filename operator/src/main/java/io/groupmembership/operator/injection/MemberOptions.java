@@ -41,11 +41,12 @@ record MemberOptions(
         Optional<WhileLeader> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
     private static final List<String> KNOWN = Stream.concat(
-                    Stream.concat(CheckAnnotations.KEYS.stream(), StopAnnotations.KEYS.stream()),
+                    Stream.concat(CheckAnnotations.KEYS.stream(), WhileLeader.KEYS.stream()),
                     Stream.of(
                             MemberPod.CLUSTER_ANNOTATION,
                             MemberPod.CONTAINERS_ANNOTATION,
                             MemberPod.DRAIN_ANNOTATION,
+                            MemberPod.HOST_PORTS_ANNOTATION,
                             MemberPod.LEAD_ANNOTATION,
                             MemberPod.METADATA_ANNOTATION,
                             MemberPod.ON_FENCE_ANNOTATION,
@@ -71,7 +72,7 @@ record MemberOptions(
                 cluster(pod),
                 word(MemberPod.STARTUP_ANNOTATION, annotations, Startup.values()),
                 word(MemberPod.READINESS_ANNOTATION, annotations, Readiness.values()),
-                port(pod, annotations.get(MemberPod.PORT_ANNOTATION)),
+                port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
                 WhileLeader.read(pod));
@@ -180,9 +181,9 @@ record MemberOptions(
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private static int port(Pod pod, @Nullable String text) throws RefusedException {
+    private static int port(Pod pod, @Nullable String text, SidecarPorts ports) throws RefusedException {
         if (text == null) {
-            return firstPort(pod);
+            return firstPort(pod).orElse(ports.heartbeat());
         }
         String digits = text.strip();
         boolean number = digits.matches("[1-9][0-9]{0,4}");
@@ -193,7 +194,7 @@ record MemberOptions(
                     "annotation " + MemberPod.PORT_ANNOTATION + " must be a port from 1 to 65535, not "
                             + Refusal.quoted(text));
         }
-        if (port == MemberPod.LOCAL_API_PORT || port == MemberPod.HEARTBEAT_PORT) {
+        if (ports.takes(port, "TCP")) {
             throw new RefusedException(
                     Reason.PORT_TAKEN,
                     "annotation " + MemberPod.PORT_ANNOTATION + " must not be " + port
@@ -202,12 +203,11 @@ record MemberOptions(
         return port;
     }
 
-    private static int firstPort(Pod pod) {
+    private static Optional<Integer> firstPort(Pod pod) {
         return MemberPod.members(pod).stream()
                 .findFirst()
                 .map(Container::getPorts)
                 .flatMap(ports -> ports.stream().findFirst())
-                .map(ContainerPort::getContainerPort)
-                .orElse(MemberPod.HEARTBEAT_PORT);
+                .map(ContainerPort::getContainerPort);
     }
 }

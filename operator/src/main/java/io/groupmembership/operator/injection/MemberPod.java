@@ -28,6 +28,9 @@ public final class MemberPod {
     /** Set by the operator on the pod that leads; its value is the group's name. */
     public static final String LEADER_LABEL = ApiGroup.NAME + "/leader";
 
+    /** The same, but only while that pod should get traffic. */
+    public static final String SERVING_LABEL = ApiGroup.NAME + "/serving";
+
     public static final String CLUSTER_ANNOTATION = ApiGroup.NAME + "/cluster";
     public static final String STARTUP_ANNOTATION = ApiGroup.NAME + "/startup";
     public static final String READINESS_ANNOTATION = ApiGroup.NAME + "/readiness";
@@ -42,6 +45,9 @@ public final class MemberPod {
     public static final String PASS_THROUGH_ANNOTATION = ApiGroup.NAME + "/pass-through";
     public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
 
+    public static final String COMMAND_ANNOTATION = ApiGroup.NAME + "/command";
+    public static final String HOST_PORTS_ANNOTATION = ApiGroup.NAME + "/host-ports";
+
     /** Says when the command runs. The key of the same name in a member's metadata is unrelated. */
     public static final String RUN_ANNOTATION = ApiGroup.NAME + "/run";
 
@@ -55,6 +61,12 @@ public final class MemberPod {
 
     /** Heartbeats (UDP) and probes (TCP), on the pod's address. */
     public static final int HEARTBEAT_PORT = 7118;
+
+    /** The application's probes (TCP), if it runs only while the pod leads. */
+    static final int FORWARD_PORT = 7119;
+
+    public static final String HEARTBEAT_PORT_NAME = "gm-heartbeat";
+    public static final String HEALTH_PORT_NAME = "gm-health";
 
     /** Velero sets this on each object that it restores. */
     private static final String RESTORE_LABEL = "velero.io/restore-name";
@@ -94,7 +106,7 @@ public final class MemberPod {
 
     /** Whether the sidecar of an injected pod checks the application. */
     public static boolean isChecked(Pod pod) {
-        return sidecarHas(pod, CHECK_VARIABLE);
+        return sidecarHas(pod, CHECK_VARIABLE) || sidecarHas(pod, ContainerProbes.VARIABLE);
     }
 
     private static boolean sidecarHas(Pod pod, String variable) {

@@ -1,9 +1,11 @@
 package io.groupmembership.operator.injection;
 
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Annotations that make a service mesh's proxy ignore our ports. Heartbeats and probes arrive on port 7118 from nodes
@@ -14,19 +16,19 @@ import java.util.TreeMap;
  * namespace's value is copied; Istio supports these annotations only on pods.
  */
 final class MeshAnnotations {
-    private record Entry(String key, int port, boolean ofNamespaceToo) {}
+    private record Entry(String key, boolean isInbound, boolean ofNamespaceToo) {}
 
     private static final Entry[] ENTRIES = {
-        new Entry("traffic.sidecar.istio.io/excludeInboundPorts", MemberPod.HEARTBEAT_PORT, false),
-        new Entry("traffic.sidecar.istio.io/excludeOutboundPorts", ClusterKey.CLIENT_PORT, false),
-        new Entry("config.linkerd.io/skip-inbound-ports", MemberPod.HEARTBEAT_PORT, true),
-        new Entry("config.linkerd.io/skip-outbound-ports", ClusterKey.CLIENT_PORT, true),
+        new Entry("traffic.sidecar.istio.io/excludeInboundPorts", true, false),
+        new Entry("traffic.sidecar.istio.io/excludeOutboundPorts", false, false),
+        new Entry("config.linkerd.io/skip-inbound-ports", true, true),
+        new Entry("config.linkerd.io/skip-outbound-ports", false, true),
     };
 
     private MeshAnnotations() {}
 
     /** The annotations to set, except for those that already have our port. */
-    static Map<String, String> of(Map<String, String> podAnnotations, PodNamespace namespace) {
+    static Map<String, String> of(Map<String, String> podAnnotations, PodNamespace namespace, List<Integer> inbound) {
         Map<String, String> result = new TreeMap<>();
         for (Entry entry : ENTRIES) {
             String there = Optional.ofNullable(podAnnotations.get(entry.key))
@@ -34,9 +36,13 @@ final class MeshAnnotations {
                             entry.ofNamespaceToo ? namespace.annotations().get(entry.key) : null))
                     .map(String::strip)
                     .orElse("");
-            String port = String.valueOf(entry.port);
-            if (!MemberPod.names(there).contains(port)) {
-                result.put(entry.key, there.isEmpty() ? port : there + "," + port);
+            String missing = (entry.isInbound ? inbound : List.of(ClusterKey.CLIENT_PORT))
+                    .stream()
+                            .map(String::valueOf)
+                            .filter(port -> !MemberPod.names(there).contains(port))
+                            .collect(Collectors.joining(","));
+            if (!missing.isEmpty()) {
+                result.put(entry.key, there.isEmpty() ? missing : there + "," + missing);
             }
         }
         return result;

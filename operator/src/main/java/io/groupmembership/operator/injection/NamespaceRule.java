@@ -25,7 +25,7 @@ public final class NamespaceRule {
         };
     }
 
-    private static boolean matches(@Nullable LabelSelector selector, Map<String, String> labels) {
+    public static boolean matches(@Nullable LabelSelector selector, Map<String, String> labels) {
         if (selector == null) {
             return false;
         }

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Converts a plan to a JSON patch (RFC 6902). For a new pod, the patch only adds things: init containers, volumes, the launcher, pull
- * secrets and annotations. It is based on the original JSON, so fields that our model does not know are kept.
+ * Converts a plan to a JSON patch (RFC 6902). For a new pod, it adds the sidecar and what that needs, and
+ * replaces nothing but probes. It is based on the original JSON, so fields that our model does not know are kept.
  */
 final class PodMutator {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -27,14 +27,15 @@ final class PodMutator {
     static ArrayNode patch(JsonNode pod, InjectionPlan plan) {
         ArrayNode patch = JSON.createArrayNode();
         Container sidecar = SidecarContainer.of(plan);
-        List<Container> containers = new ArrayList<>(List.of(sidecar));
+
         List<Volume> volumes = new ArrayList<>(plan.identity().volume().stream().toList());
         plan.whileLeader().ifPresent(run -> {
-            containers.addFirst(Launcher.installer(sidecar));
             volumes.add(Launcher.volume());
-            addLauncher(patch, pod, run.containers());
+            run.trial().ifPresent(_ -> volumes.add(PodTrial.volume()));
+            addLauncher(patch, pod, run);
         });
-        prepend(patch, pod, "/spec/initContainers", containers);
+        prepend(patch, pod, "/spec/initContainers", List.of(sidecar));
+        append(patch, pod, "/spec/hostAliases", plan.nodesAlias().stream().toList());
         append(patch, pod, "/spec/volumes", volumes);
         addPullSecrets(patch, pod, plan);
         if (pod.path("metadata").path("annotations").isObject()) {
@@ -100,12 +101,24 @@ final class PodMutator {
         append(patch, pod, path, missing);
     }
 
-    private static void addLauncher(ArrayNode patch, JsonNode pod, List<String> containers) {
+    private static void addLauncher(ArrayNode patch, JsonNode pod, WhileLeader run) {
         for (int i = 0; i < pod.at("/spec/containers").size(); i++) {
             String path = "/spec/containers/" + i;
-            if (containers.contains(pod.at(path + "/name").asText())) {
-                prepend(patch, pod, path + "/command", Launcher.WORDS);
-                append(patch, pod, path + "/volumeMounts", List.of(Launcher.mount()));
+            String name = pod.at(path + "/name").asText();
+            if (run.containers().contains(name)) {
+                List<String> words = new ArrayList<>(Launcher.WORDS);
+                if (pod.at(path + "/command").isEmpty()) {
+                    words.addAll(run.entryPoint());
+                }
+                prepend(patch, pod, path + "/command", words);
+                append(patch, pod, path + "/volumeMounts", List.of(Launcher.mount(true)));
+                run.probes()
+                        .rewritten()
+                        .getOrDefault(name, Map.of())
+                        .forEach((field, probe) -> add(patch, path + "/" + field, JSON.valueToTree(probe)));
+                if (pod.at(path + "/startupProbe").isObject()) {
+                    patch.addObject().put("op", "remove").put("path", path + "/startupProbe");
+                }
             }
         }
     }
@@ -129,13 +142,13 @@ final class PodMutator {
         }
     }
 
-    private static void add(ArrayNode patch, String path, JsonNode value) {
+    static void add(ArrayNode patch, String path, JsonNode value) {
         ObjectNode operation = patch.addObject();
         operation.put("op", "add").put("path", path).set("value", value);
     }
 
     /** Escapes a key for a path, see RFC 6901. */
-    private static String escaped(String key) {
+    static String escaped(String key) {
         return key.replace("~", "~0").replace("/", "~1");
     }
 }

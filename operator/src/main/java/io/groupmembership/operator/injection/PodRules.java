@@ -1,8 +1,5 @@
 package io.groupmembership.operator.injection;
 
-import static io.groupmembership.operator.injection.MemberPod.HEARTBEAT_PORT;
-import static io.groupmembership.operator.injection.MemberPod.LOCAL_API_PORT;
-
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -18,16 +15,25 @@ import java.util.stream.Stream;
  * the sidecar, and no other container uses the sidecar's name or ports.
  */
 final class PodRules {
+    private static final String KUBE_SYSTEM = "kube-system";
+
     private PodRules() {}
 
     /** Why the label has no effect on a pod: a phrase. */
-    static Optional<String> exemption(Pod pod, String namespace) {
-        if (namespace.equals("kube-system")) {
-            return Optional.of("no pod of namespace kube-system gets a sidecar");
+    static Optional<String> exemption(Pod pod, String namespace, boolean allowsKubeSystem) {
+        if (namespace.equals(KUBE_SYSTEM) && !allowsKubeSystem) {
+            return Optional.of(
+                    "in kube-system, only new pods get a sidecar, and only with the chart's value allowKubeSystem");
         }
         return MemberPod.annotations(pod).containsKey("kubernetes.io/config.mirror")
                 ? Optional.of("it mirrors a static pod, which only its kubelet can change")
                 : Optional.empty();
+    }
+
+    static Optional<String> warning(String namespace) {
+        return Optional.of(
+                        "the pod can't start while the operator's webhook is down: don't label what that or the nodes need, such as DNS, the network plugin or a provisioner of volumes")
+                .filter(_ -> namespace.equals(KUBE_SYSTEM));
     }
 
     static void checkGroup(String group) throws RefusedException {
@@ -41,29 +47,24 @@ final class PodRules {
         }
     }
 
-    static void check(Pod pod, String group) throws RefusedException {
-        checkGroup(group);
-        if (MemberPod.labels(pod).containsKey(MemberPod.LEADER_LABEL)) {
-            throw new RefusedException(
-                    Reason.INVALID_LABEL,
-                    "label " + MemberPod.LEADER_LABEL + " must be removed: the operator sets it on the pod that leads");
+    static void check(Pod pod, SidecarPorts ports) throws RefusedException {
+        for (String label : List.of(MemberPod.LEADER_LABEL, MemberPod.SERVING_LABEL)) {
+            if (MemberPod.labels(pod).containsKey(label)) {
+                throw new RefusedException(
+                        Reason.INVALID_LABEL,
+                        "label " + label + " must be removed: the operator sets it on the pod that leads");
+            }
         }
         PodSpec spec = MemberPod.spec(pod);
-        if (Boolean.TRUE.equals(spec.getHostNetwork())) {
-            throw new RefusedException(
-                    Reason.HOST_NETWORK,
-                    "spec.hostNetwork must not be true in a pod with the label " + MemberPod.GROUP_LABEL
-                            + ": on the host's network the sidecars of one machine would share port " + HEARTBEAT_PORT
-                            + ", and every process there could reach port " + LOCAL_API_PORT);
-        }
         if (spec.getOs() != null && "windows".equals(spec.getOs().getName())) {
             throw new RefusedException(Reason.WINDOWS, "spec.os.name must not be windows: the sidecar runs on Linux");
         }
-        checkContainers("spec.initContainers", MemberPod.initContainers(pod));
-        checkContainers("spec.containers", MemberPod.containers(pod));
+        checkContainers("spec.initContainers", MemberPod.initContainers(pod), ports);
+        checkContainers("spec.containers", MemberPod.containers(pod), ports);
     }
 
-    private static void checkContainers(String field, List<Container> containers) throws RefusedException {
+    private static void checkContainers(String field, List<Container> containers, SidecarPorts ports)
+            throws RefusedException {
         for (Container container : containers) {
             if (MemberPod.SIDECAR_NAME.equals(container.getName())) {
                 throw new RefusedException(
@@ -79,31 +80,23 @@ final class PodRules {
                                 + " template, not from a copy of a pod");
             }
             Optional<ContainerPort> taken = ports(container)
-                    .filter(port -> taken(port.getContainerPort(), protocol(port)))
+                    .filter(port -> ports.takes(port.getContainerPort(), protocol(port)))
                     .findFirst();
             if (taken.isPresent()) {
                 throw new RefusedException(
                         Reason.PORT_TAKEN,
                         field + " has a container " + Refusal.quoted(String.valueOf(container.getName()))
                                 + " with port " + taken.get().getContainerPort() + "/" + protocol(taken.get())
-                                + ", which the sidecar needs: choose a port other than " + LOCAL_API_PORT + "/TCP, "
-                                + HEARTBEAT_PORT + "/TCP and " + HEARTBEAT_PORT + "/UDP");
+                                + ", which the sidecar needs: choose a port other than " + ports.localApi() + "/TCP, "
+                                + ports.heartbeat() + "/TCP and " + ports.heartbeat() + "/UDP");
             }
         }
     }
 
-    private static Stream<ContainerPort> ports(Container container) {
+    static Stream<ContainerPort> ports(Container container) {
         return container.getPorts() == null
                 ? Stream.of()
                 : container.getPorts().stream().filter(port -> port.getContainerPort() != null);
-    }
-
-    private static boolean taken(int port, String protocol) {
-        return switch (protocol) {
-            case "TCP" -> port == LOCAL_API_PORT || port == HEARTBEAT_PORT;
-            case "UDP" -> port == HEARTBEAT_PORT;
-            default -> false;
-        };
     }
 
     private static String protocol(ContainerPort port) {

@@ -1,8 +1,5 @@
 package io.groupmembership.operator.injection;
 
-import static io.groupmembership.operator.injection.MemberPod.HEARTBEAT_PORT;
-import static io.groupmembership.operator.injection.MemberPod.LOCAL_API_PORT;
-
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -36,17 +33,8 @@ final class SidecarContainer {
                 .withImagePullPolicy(plan.imagePullPolicy().value())
                 .withRestartPolicy("Always")
                 .withEnv(environment(plan))
-                .addNewPort()
-                .withName("gm-heartbeat")
-                .withContainerPort(HEARTBEAT_PORT)
-                .withProtocol("UDP")
-                .endPort()
-                .addNewPort()
-                .withName("gm-health")
-                .withContainerPort(HEARTBEAT_PORT)
-                .withProtocol("TCP")
-                .endPort()
-                .withLivenessProbe(probe("/healthz", 10, 5, 6))
+                .withPorts(plan.ports().declared())
+                .withLivenessProbe(probe(plan, "/healthz", 10, 5, 6))
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withNewSecurityContext()
                 .withRunAsNonRoot(true)
@@ -63,7 +51,7 @@ final class SidecarContainer {
         if (plan.startupProbe()) {
             // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each
             // other
-            container.withStartupProbe(probe("/healthz", 1, 1, NEVER));
+            container.withStartupProbe(probe(plan, "/healthz", 1, 1, NEVER));
         }
         plan.user()
                 .ifPresent(user -> container
@@ -76,8 +64,17 @@ final class SidecarContainer {
         if (!isEmpty(plan.resources())) {
             container.withResources(plan.resources());
         }
-        if (plan.readiness() == Readiness.MEMBER) {
-            container.withReadinessProbe(probe("/readyz", 5, 2, 2));
+        if (plan.whileLeader().isPresent()) {
+            container.withLifecycle(Launcher.installer()).addToVolumeMounts(Launcher.mount(false));
+        }
+        if (plan.whileLeader().flatMap(WhileLeader::trial).isPresent()) {
+            // an older sidecar ignores the query, and so works without a trial
+            String path = plan.readiness() == Readiness.MEMBER ? "/readyz" : "/healthz";
+            container
+                    .addToVolumeMounts(PodTrial.mount())
+                    .withReadinessProbe(probe(plan, path + "?trial=passed", 2, 2, 5));
+        } else if (plan.readiness() == Readiness.MEMBER) {
+            container.withReadinessProbe(probe(plan, "/readyz", 5, 2, 2));
         }
         return container.build();
     }
@@ -97,9 +94,9 @@ final class SidecarContainer {
                         MemberPod.SERVER_VARIABLE,
                         plan.cluster().clientUrl(plan.identity().scheme())),
                 value("GM_ADDRESS", "$(GM_POD_IP):" + plan.applicationPort()),
-                value("GM_HEARTBEAT_ADDRESS", "$(GM_POD_IP):" + HEARTBEAT_PORT),
-                value("GM_LISTEN", "127.0.0.1:" + LOCAL_API_PORT),
-                value("GM_PROBE_LISTEN", "$(GM_POD_IP):" + HEARTBEAT_PORT),
+                value("GM_HEARTBEAT_ADDRESS", "$(GM_POD_IP):" + plan.ports().heartbeat()),
+                value("GM_LISTEN", "127.0.0.1:" + plan.ports().localApi()),
+                value("GM_PROBE_LISTEN", "$(GM_POD_IP):" + plan.ports().heartbeat()),
                 // the kubelet would restart an ended sidecar, even in a deleted pod whose successor has the same name
                 value("GM_WHEN_REPLACED", "wait")));
         variables.addAll(plan.identity().settings());
@@ -134,11 +131,11 @@ final class SidecarContainer {
                 .build();
     }
 
-    private static Probe probe(String path, int periodSeconds, int timeoutSeconds, int failures) {
+    private static Probe probe(InjectionPlan plan, String path, int periodSeconds, int timeoutSeconds, int failures) {
         return new ProbeBuilder()
                 .withNewHttpGet()
                 .withPath(path)
-                .withPort(new IntOrString(HEARTBEAT_PORT))
+                .withPort(new IntOrString(plan.ports().heartbeat()))
                 .endHttpGet()
                 .withPeriodSeconds(periodSeconds)
                 .withTimeoutSeconds(timeoutSeconds)

@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.injection.Refusal.Reason;
 import io.groupmembership.protocol.lease.StopSignal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
@@ -23,7 +25,17 @@ final class StopAnnotations {
 
     static final List<String> KEYS = List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET, GRACE);
 
+    static final String GRACE_VARIABLE = "GM_STOP_GRACE";
+
     private StopAnnotations() {}
+
+    /** The pod's grace period, within the sidecar's limits. */
+    static Optional<String> podGrace(Pod pod) {
+        long seconds = Objects.requireNonNullElse(MemberPod.spec(pod).getTerminationGracePeriodSeconds(), 30L);
+        return seconds <= 0
+                ? Optional.empty()
+                : Optional.of(Math.min(seconds, Duration.ofDays(1).toSeconds()) + "s");
+    }
 
     /** The sidecar's variables, except the stop time. */
     static SequencedMap<String, String> settings(Pod pod) throws RefusedException {
@@ -40,7 +52,7 @@ final class StopAnnotations {
         MemberOptions.checkWord(annotations, TARGET, List.of("all", "first"));
         Optional.ofNullable(annotations.get(TARGET)).ifPresent(target -> settings.put("GM_STOP_TARGET", target));
         DurationAnnotation.read(annotations, GRACE)
-                .ifPresent(time -> settings.put("GM_STOP_GRACE", DurationAnnotation.text(time)));
+                .ifPresent(time -> settings.put(GRACE_VARIABLE, DurationAnnotation.text(time)));
         if (Stream.concat(
                         Stream.of(MemberPod.spec(pod).getResources()),
                         MemberPod.members(pod).stream().map(Container::getResources))

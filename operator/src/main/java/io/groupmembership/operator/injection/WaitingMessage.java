@@ -41,8 +41,8 @@ public record WaitingMessage(String reason, String message) {
                     case AGENT ->
                         new WaitingMessage(
                                 "WaitingForAgent",
-                                "The pod's containers wait for the sidecar, which does not answer on port "
-                                        + MemberPod.HEARTBEAT_PORT + ": see " + log);
+                                "The pod's containers wait for the sidecar, which does not answer its startup probe: see "
+                                        + log);
                     case MEMBER ->
                         new WaitingMessage(
                                 "WaitingForMembership",

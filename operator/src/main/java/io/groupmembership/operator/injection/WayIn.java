@@ -58,7 +58,7 @@ public sealed interface WayIn {
                             .isPresent());
         }
         Optional<String> exemption =
-                PodRules.exemption(pod, String.valueOf(pod.getMetadata().getNamespace()));
+                PodRules.exemption(pod, String.valueOf(pod.getMetadata().getNamespace()), false);
         if (exemption.isPresent()) {
             return new None("injection is switched off: " + exemption.get());
         }

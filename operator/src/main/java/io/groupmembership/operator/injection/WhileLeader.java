@@ -9,11 +9,15 @@ import io.groupmembership.crds.Heartbeat;
 import io.groupmembership.operator.injection.Refusal.Reason;
 import io.groupmembership.protocol.lease.StopTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The options of a pod that runs its command only while it leads.
@@ -22,13 +26,23 @@ import java.util.SequencedMap;
  * @param stopTime empty for the sidecar's default
  * @param settings the sidecar's environment variables
  * @param checkCa gives the sidecar the CAs for its check
+ * @param entryPoint the command of a container that has none
  */
 public record WhileLeader(
         List<String> containers,
         Optional<Duration> stopTime,
         SequencedMap<String, String> settings,
-        Optional<VolumeMount> checkCa) {
+        Optional<VolumeMount> checkCa,
+        List<String> entryPoint,
+        ContainerProbes probes,
+        Optional<PodTrial> trial) {
     static final String VALUE = "while-leader";
+
+    /** The annotations that belong to it, except those of the check. */
+    static final List<String> KEYS = Stream.of(
+                    StopAnnotations.KEYS, PodTrial.KEYS, List.of(MemberPod.COMMAND_ANNOTATION))
+            .flatMap(List::stream)
+            .toList();
 
     /** Empty for a pod whose command always runs. */
     static Optional<WhileLeader> read(Pod pod) throws RefusedException {
@@ -37,7 +51,10 @@ public record WhileLeader(
             refuseOptions(annotations);
             return Optional.empty();
         }
-        WhileLeaderRules.check(pod);
+        List<String> problems = new ArrayList<>();
+        ContainerProbes probes = ContainerProbes.of(pod, problems::add);
+        List<String> entryPoint = EntryPoint.of(pod, problems::add);
+        WhileLeaderRules.check(pod, !probes.declared().isEmpty(), problems);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         settings.put(MemberPod.WHILE_LEADER_VARIABLE, "true");
         Optional<Duration> stopTime = DurationAnnotation.read(annotations, STOP_TIME_ANNOTATION);
@@ -45,12 +62,23 @@ public record WhileLeader(
         settings.putAll(StopAnnotations.settings(pod));
         CheckAnnotations check = CheckAnnotations.read(pod);
         settings.putAll(check.settings());
-        return Optional.of(new WhileLeader(MemberPod.memberContainers(pod), stopTime, settings, check.ca()));
+        settings.putAll(probes.settings());
+        // earlier releases refused these pods, so no pod changes its behaviour by an upgrade
+        boolean isTrialUsual = !probes.declared().isEmpty() || !entryPoint.isEmpty();
+        Optional<PodTrial> trial =
+                PodTrial.read(pod, isTrialUsual, probes.startTime().plus(CheckAnnotations.startTime(annotations)));
+        if (trial.isPresent()) {
+            settings.putAll(trial.get().settings());
+            StopAnnotations.podGrace(pod)
+                    .ifPresent(grace -> settings.putIfAbsent(StopAnnotations.GRACE_VARIABLE, grace));
+        }
+        return Optional.of(new WhileLeader(
+                MemberPod.memberContainers(pod), stopTime, settings, check.ca(), entryPoint, probes, trial));
     }
 
     private static void refuseOptions(Map<String, String> annotations) throws RefusedException {
         String phrase = " requires the annotation " + RUN_ANNOTATION + ": " + VALUE;
-        for (String key : StopAnnotations.KEYS) {
+        for (String key : KEYS) {
             if (annotations.containsKey(key)) {
                 throw new RefusedException(Reason.INVALID_ANNOTATION, "annotation " + key + phrase);
             }
@@ -63,6 +91,31 @@ public record WhileLeader(
                                 + " readinessProbe and " + MemberPod.LEAD_ANNOTATION + ": ready");
             }
         }
+    }
+
+    /** What may surprise the owner of an injected pod. */
+    public static List<String> warnings(Pod pod) {
+        return MemberPod.runsWhileLeader(pod) ? warnings(pod, PodTrial.of(pod).isPresent()) : List.of();
+    }
+
+    static List<String> warnings(Pod pod, boolean hasTrial) {
+        return Stream.of(StopAnnotations.warning(pod), PodTrial.warning(pod, hasTrial), claimWarning(pod))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** The claim may not exist yet, so its access mode is unknown. */
+    private static Optional<String> claimWarning(Pod pod) {
+        Set<String> mounted = MemberPod.members(pod).stream()
+                .flatMap(container -> MemberPod.orEmpty(container.getVolumeMounts()).stream())
+                .map(VolumeMount::getName)
+                .collect(Collectors.toSet());
+        return MemberPod.orEmpty(MemberPod.spec(pod).getVolumes()).stream()
+                .filter(volume -> volume.getPersistentVolumeClaim() != null && mounted.contains(volume.getName()))
+                .findFirst()
+                .map(
+                        volume -> "volume " + volume.getName()
+                                + " has a claim: if that is ReadWriteOnce, a standby can start only on the leader's machine. If each pod has its own, the data does not follow the lead");
     }
 
     /** Only a warning, because the group may get a policy of its own. */

@@ -4,10 +4,12 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /** The namespace and name of a GroupMembershipCluster, written {@code NAMESPACE/NAME}. */
 public record ClusterKey(String namespace, String name) implements Comparable<ClusterKey> {
+    public static final String NODE_APPLICATION = "groupmembership-node";
     public static final int CLIENT_PORT =
             NodePorts.ofBase(NodePorts.DEFAULT_BASE).http();
 
@@ -35,7 +37,24 @@ public record ClusterKey(String namespace, String name) implements Comparable<Cl
      * @param scheme http or https
      */
     public String clientUrl(String scheme) {
-        return scheme + "://" + name + "." + namespace + ".svc:" + CLIENT_PORT;
+        return scheme + "://" + clientHost() + ":" + CLIENT_PORT;
+    }
+
+    /** The labels of the pods of its nodes. */
+    public Map<String, String> nodeLabels() {
+        return Map.of(
+                "app.kubernetes.io/name",
+                NODE_APPLICATION,
+                "app.kubernetes.io/managed-by",
+                "operator.groupmembership.io",
+                "app.kubernetes.io/instance",
+                name,
+                "groupmembership.io/cluster",
+                name);
+    }
+
+    public String clientHost() {
+        return name + "." + namespace + ".svc";
     }
 
     /** The shortest text that {@link #parse} reads as this key. It stays right if the namespace is copied. */

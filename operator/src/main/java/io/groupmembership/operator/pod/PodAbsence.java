@@ -1,6 +1,5 @@
 package io.groupmembership.operator.pod;
 
-import io.groupmembership.operator.injection.MemberPod;
 import io.groupmembership.operator.injection.WaitingMessage;
 import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
@@ -112,7 +111,7 @@ public record PodAbsence(String reason, String message) {
                 "Silent",
                 "it was removed because it did not answer heartbeats. Check that machine " + pod.nodeName()
                         + " is up, and that no NetworkPolicy or firewall keeps the nodes from its port "
-                        + (pod.wayIn() instanceof WayIn.Operator added ? added.port() : MemberPod.HEARTBEAT_PORT));
+                        + (pod.wayIn() instanceof WayIn.Operator added ? added.port() : pod.heartbeatPort()));
     }
 
     private static String describe(PodInfo pod) {

@@ -1,6 +1,8 @@
 package io.groupmembership.operator.pod;
 
 import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.injection.WaitingPod;
 import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
@@ -19,7 +21,7 @@ import java.util.UUID;
  * @param group the group in the label
  * @param ips one for each address family
  * @param phase Pending, Running, Succeeded, Failed or Unknown
- * @param ready the pod's Ready condition
+ * @param ready whether it could serve: its Ready condition, without what its sidecar reports to the nodes or waits for
  * @param terminating whether it is being deleted
  * @param zone of its machine
  * @param cluster the cluster in its annotation
@@ -58,20 +60,42 @@ public record PodInfo(
         LeadInfo lead,
         Optional<WaitingPod> waiting,
         Instant createdAt,
-        Optional<Instant> restoredAt)
+        Optional<Instant> restoredAt,
+        Map<String, String> labels)
         implements SlimInformer.Info {
     /**
      * @param runsCommand whether its command runs only while it leads
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
      * @param label the value of the leader's label
+     * @param held whether it is drained because of a trial
      */
-    public record LeadInfo(boolean runsCommand, boolean checked, Optional<String> label) {
+    public record LeadInfo(
+            boolean runsCommand,
+            boolean checked,
+            Optional<String> label,
+            Optional<TrialInfo> trial,
+            boolean held,
+            int priority,
+            List<String> warnings) {
         /** Shared by most pods. */
-        public static final LeadInfo NONE = new LeadInfo(false, false, Optional.empty());
+        public static final LeadInfo NONE =
+                new LeadInfo(false, false, Optional.empty(), Optional.empty(), false, 0, List.of());
+    }
 
-        public boolean isLabelled() {
-            return label.isPresent();
-        }
+    /**
+     * @param revision the same for all pods of one template
+     * @param state the operator's annotation
+     * @param isReady the pod's Ready condition, which includes the sidecar's word that the trial is passed
+     */
+    public record TrialInfo(PodTrial terms, String revision, String state, boolean isReady) {}
+
+    /** Whether it has a label of the leader. */
+    public boolean hasOurLabels() {
+        return lead.label().isPresent() || labels.containsKey(MemberPod.SERVING_LABEL);
+    }
+
+    public int heartbeatPort() {
+        return port(MemberPod.HEARTBEAT_PORT_NAME, "UDP").orElse(MemberPod.HEARTBEAT_PORT);
     }
 
     /** Whether it has the sidecar. */

@@ -9,10 +9,13 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.injection.WaitingPod;
 import io.groupmembership.operator.injection.WayIn;
+import io.groupmembership.operator.injection.WhileLeader;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo.LeadInfo;
+import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.PodRun;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a pod to its {@link PodInfo}. Stores texts that many pods share only once. */
@@ -36,6 +40,7 @@ final class PodInfoReader {
         PodSpec spec = pod.getSpec() == null ? new PodSpec() : pod.getSpec();
         PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();
         String zone = entry(metadata.getLabels(), MachineZones.LABEL);
+        LeadInfo lead = lead(pod, status);
         return new PodInfo(
                 text(metadata.getNamespace()).intern(),
                 text(metadata.getName()),
@@ -44,9 +49,7 @@ final class PodInfoReader {
                 MemberPod.group(pod).orElse("").intern(),
                 ips(status),
                 text(status.getPhase()).intern(),
-                status.getConditions().stream()
-                        .anyMatch(condition ->
-                                "Ready".equals(condition.getType()) && "True".equals(condition.getStatus())),
+                isReady(status) || isReadyButForTheSidecar(pod, status),
                 metadata.getDeletionTimestamp() != null,
                 text(spec.getNodeName()).intern(),
                 (zone.isEmpty() ? zones.apply(text(spec.getNodeName())) : zone).intern(),
@@ -58,21 +61,62 @@ final class PodInfoReader {
                 containers(spec, status),
                 failedInit(spec, status),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
-                "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)),
-                lead(pod),
+                "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)) || lead.held(),
+                lead,
                 WaitingPod.of(pod),
                 metadata.getCreationTimestamp() == null
                         ? Instant.EPOCH
                         : Instant.parse(metadata.getCreationTimestamp()),
-                MemberPod.restoredAt(pod));
+                MemberPod.restoredAt(pod),
+                labels(metadata));
     }
 
-    private static LeadInfo lead(Pod pod) {
+    private static boolean isReady(PodStatus status) {
+        return status.getConditions().stream()
+                .anyMatch(condition -> "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
+    }
+
+    /** A leader on trial must get traffic. Its sidecar knows sooner than the kubelet whether its own probes pass. */
+    private static boolean isReadyButForTheSidecar(Pod pod, PodStatus status) {
+        return PodTrial.of(pod).isPresent()
+                && !status.getContainerStatuses().isEmpty()
+                && status.getContainerStatuses().stream()
+                        .allMatch(container -> MemberPod.memberContainers(pod).contains(container.getName())
+                                ? state(container) instanceof ContainerState.Running
+                                : Boolean.TRUE.equals(container.getReady()));
+    }
+
+    private static Map<String, String> labels(ObjectMeta metadata) {
+        return metadata.getLabels() == null
+                ? Map.of()
+                : metadata.getLabels().entrySet().stream()
+                        .filter(label -> label.getValue() != null)
+                        .collect(Collectors.toUnmodifiableMap(
+                                label -> label.getKey().intern(),
+                                label -> label.getValue().intern()));
+    }
+
+    private static LeadInfo lead(Pod pod, PodStatus status) {
+        Map<String, String> annotations = pod.getMetadata().getAnnotations();
         LeadInfo lead = new LeadInfo(
                 MemberPod.runsWhileLeader(pod),
                 MemberPod.isChecked(pod),
-                Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)));
+                Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)),
+                PodTrial.of(pod)
+                        .map(terms -> new PodInfo.TrialInfo(
+                                terms,
+                                PodTrial.revision(pod)
+                                        .orElse(text(pod.getMetadata().getUid())),
+                                entry(annotations, PodTrial.STATE_ANNOTATION),
+                                isReady(status))),
+                "true".equals(entry(annotations, PodTrial.HOLD_ANNOTATION)),
+                priority(entry(annotations, MemberPod.PRIORITY_ANNOTATION).strip()),
+                WhileLeader.warnings(pod).stream().map(String::intern).toList());
         return lead.equals(LeadInfo.NONE) ? LeadInfo.NONE : lead;
+    }
+
+    private static int priority(String text) {
+        return LeadPriority.problem(text).isEmpty() ? Integer.parseInt(text) : 0;
     }
 
     private static List<String> ips(PodStatus status) {

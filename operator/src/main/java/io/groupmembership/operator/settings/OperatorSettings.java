@@ -35,6 +35,10 @@ public interface OperatorSettings {
     /** Those of them that may have clusters; all if absent. In the others, the operator needs no right to Secrets. */
     Optional<Set<String>> clusterNamespaces();
 
+    /** Whether pods in kube-system get a sidecar, if the API server sends them to the webhook. */
+    @WithDefault("false")
+    boolean allowKubeSystem();
+
     /** @throws IllegalArgumentException if a name is invalid */
     default WatchedNamespaces watched() {
         return new WatchedNamespaces(

@@ -21,6 +21,7 @@ import io.groupmembership.operator.pod.PodList;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -185,7 +186,8 @@ class DeletedClustersTest {
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     /** Where one of the cluster's members is. */

@@ -67,7 +67,8 @@ class EvidenceDecisionTest {
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     private static PodInfo pod(ContainerInfo... containers) {

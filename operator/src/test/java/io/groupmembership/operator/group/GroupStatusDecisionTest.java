@@ -73,6 +73,7 @@ final class GroupStatusDecisionTest {
                     binding,
                     leaderBinding,
                     Optional.empty(),
+                    Optional.empty(),
                     alsoIn,
                     createAt,
                     now));

@@ -51,7 +51,8 @@ final class RosterTest {
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
                 Instant.ofEpochSecond(number),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     private static MirroredMember member(int number) {

@@ -13,7 +13,7 @@ class DirectoryInMemory implements ClusterDirectory {
     private volatile Reading reading = new Reading.Unknown("nothing was told yet");
 
     void knows(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
-        reading = new Reading.Known(namespace, clusters, _ -> KnownGroup.WITHOUT_OBJECT);
+        reading = new Reading.Known(namespace, clusters, _ -> KnownGroup.WITHOUT_OBJECT, _ -> Optional.empty());
     }
 
     void knowsNothing(String reason) {

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,7 +71,10 @@ record InjectionCase(String name, Path directory) {
         Path file = directory.resolve("group-spec.yaml");
         GroupSpec spec = Files.exists(file) ? YAML.readValue(file.toFile(), GroupSpec.class) : GroupSpec.EMPTY;
         return new ClusterDirectory.Reading.Known(
-                namespace(), clusters(), _ -> new ClusterDirectory.KnownGroup(spec, GroupTies.NONE));
+                namespace(),
+                clusters(),
+                _ -> new ClusterDirectory.KnownGroup(spec, GroupTies.NONE),
+                _ -> Optional.of("10.43.0.7"));
     }
 
     /** The clusters of the group's other pods: the lines of clusters-of-pods.txt, if there is one. */

@@ -33,7 +33,8 @@ class InjectionDecisionTest {
     private static final List<String> EXPECTATIONS =
             List.of("expected.yaml", "expected-warnings.txt", "expected-refusal.txt", "expected-untouched.txt");
     private static final InjectionCase PLAINEST = InjectionCase.named("a-pod-of-nothing-but-a-label");
-    private static final InjectionSettings SETTINGS = new InjectionSettings("docker.io/groupmembership/sidecar:1");
+    private static final InjectionSettings SETTINGS =
+            new InjectionSettings("docker.io/groupmembership/sidecar:1", false);
 
     static Stream<InjectionCase> cases() throws IOException {
         return InjectionCase.all().stream();

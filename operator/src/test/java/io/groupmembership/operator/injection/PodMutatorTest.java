@@ -26,9 +26,10 @@ class PodMutatorTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void aPatchAddsAndTakesNothingAway(InjectionCase one) throws IOException {
+    void aPatchTakesNothingAwayButAStartupProbe(InjectionCase one) throws IOException {
         for (JsonNode operation : patch(one, one.podJson())) {
-            assertThat(operation.path("op").asText()).isEqualTo("add");
+            assertThat(operation.path("op").asText())
+                    .isEqualTo(operation.path("path").asText().endsWith("/startupProbe") ? "remove" : "add");
         }
     }
 
@@ -111,7 +112,7 @@ class PodMutatorTest {
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
         return InjectionDecision.of(
-                pod, one.known(), one.ofPods(), new InjectionSettings("docker.io/groupmembership/sidecar:1"));
+                pod, one.known(), one.ofPods(), new InjectionSettings("docker.io/groupmembership/sidecar:1", false));
     }
 
     private static List<String> paths(ArrayNode patch) {

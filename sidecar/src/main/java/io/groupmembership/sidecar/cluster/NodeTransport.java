@@ -11,12 +11,14 @@ import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
 /**
  * Connects to nodes in plain text, or over TLS 1.3 with a certificate that names the host, and identifies this agent to
@@ -79,6 +81,17 @@ public final class NodeTransport {
                             .sslContext();
             return new NodeTransport(Optional.of(context), ca, Optional.empty(), false);
         } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
+    }
+
+    /** For a pod's probes, which the kubelet would send without looking at the certificate. */
+    public static NodeTransport unverified() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new AnyCertificate()}, null);
+            return new NodeTransport(Optional.of(context), Optional.empty(), Optional.empty(), false);
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }
     }

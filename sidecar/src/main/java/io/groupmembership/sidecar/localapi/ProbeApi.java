@@ -68,6 +68,9 @@ public final class ProbeApi implements Closeable {
         MemberState state = board.now().state();
         if (!PATHS.contains(request.path())) {
             answer.refuse(404, "not-found", "this path does not exist: try " + String.join(", ", PATHS));
+        } else if (request.query().equals("trial=passed")
+                && !board.apply(agent -> agent.trial().isPassed())) {
+            answer.refuse(503, "on-trial", "no pod of this release has led and worked yet");
         } else if (request.path().equals("/healthz")) {
             answer.send(200, "text/plain", "ok\n");
         } else if (state != MemberState.MEMBER) {

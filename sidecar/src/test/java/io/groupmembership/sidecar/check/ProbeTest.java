@@ -17,11 +17,13 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,6 +111,9 @@ class ProbeTest {
         HostPort place = serve(server);
 
         run(new Target.Http(true, place, "/200", NAME, ca), LONG);
+        new KubeletProbe(new DeclaredProbe.Target(
+                        URI.create("https://" + place + "/200"), List.of("Host: " + NAME.orElseThrow())))
+                .run(LONG);
         assertThatThrownBy(() -> run(new Target.Http(true, place, "/200", Optional.of("other.example"), ca), LONG))
                 .isInstanceOf(SSLHandshakeException.class);
         assertThatThrownBy(() -> run(new Target.Http(true, place, "/200", NAME, Optional.empty()), LONG))

@@ -4,12 +4,14 @@ import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.Health;
 import io.groupmembership.sidecar.rules.OnFence;
 import io.groupmembership.sidecar.rules.Settings;
 import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -26,6 +28,8 @@ public final class TestSettings implements Settings {
     public volatile Optional<WhileLeader.Options> whileLeader = Optional.empty();
     public volatile Optional<Duration> perShard = Optional.empty();
     public volatile StopMethod stop = StopMethod.USUAL;
+    public volatile List<DeclaredProbe> probes = List.of();
+    public volatile Optional<Duration> trial = Optional.empty();
     public volatile Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
 
     public static TestSettings withoutLease() {
@@ -120,6 +124,16 @@ public final class TestSettings implements Settings {
     @Override
     public Optional<Health.Timing> check() {
         return Optional.empty();
+    }
+
+    @Override
+    public List<DeclaredProbe> probes() {
+        return probes;
+    }
+
+    @Override
+    public Optional<Duration> trial() {
+        return trial;
     }
 
     @Override

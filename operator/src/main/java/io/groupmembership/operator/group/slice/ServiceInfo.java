@@ -2,6 +2,7 @@ package io.groupmembership.operator.group.slice;
 
 import io.groupmembership.operator.informer.SlimInformer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,7 +19,7 @@ public record ServiceInfo(
         String name,
         String resourceVersion,
         String uid,
-        boolean hasSelector,
+        Map<String, String> selector,
         boolean externalName,
         boolean headless,
         boolean publishNotReady,
@@ -27,6 +28,10 @@ public record ServiceInfo(
         Set<AddressType> types,
         Preference preference)
         implements SlimInformer.Info {
+    public boolean hasSelector() {
+        return !selector.isEmpty();
+    }
+
     /**
      * A port.
      *

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ public final class ServiceInfoReader {
                 text(metadata.getName()),
                 text(metadata.getResourceVersion()),
                 text(metadata.getUid()),
-                spec.getSelector() != null && !spec.getSelector().isEmpty(),
+                spec.getSelector() == null ? Map.of() : Map.copyOf(spec.getSelector()),
                 "ExternalName".equals(spec.getType()),
                 "None".equals(spec.getClusterIP()),
                 Boolean.TRUE.equals(spec.getPublishNotReadyAddresses()),

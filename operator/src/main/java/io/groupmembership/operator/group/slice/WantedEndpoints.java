@@ -41,8 +41,7 @@ public final class WantedEndpoints {
             if (pod.isPresent()) {
                 List<SlicePort> ports = ports(service, pod.get());
                 List<SlicePort> same = shared.computeIfAbsent(ports, first -> first);
-                boolean serving =
-                        pod.get().ready() && !isDrained(pod.get(), member) && runsCommand(pod.get(), member, leader);
+                boolean serving = serves(pod.get(), member, leader);
                 for (AddressType type : service.types()) {
                     address(pod.get(), type)
                             .ifPresent(address -> wanted.computeIfAbsent(
@@ -52,6 +51,11 @@ public final class WantedEndpoints {
             }
         }
         return wanted;
+    }
+
+    /** Whether a member's pod should get traffic. */
+    public static boolean serves(PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
+        return pod.ready() && !isDrained(pod, member) && runsCommand(pod, member, leader);
     }
 
     /** Whether two states of a pod may lead to different endpoints. */

@@ -84,7 +84,8 @@ final class MemberPods {
                 PodInfo.LeadInfo.NONE,
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     static PodInfo with(PodInfo pod, boolean ready, boolean terminating, String phase) {
@@ -112,7 +113,8 @@ final class MemberPods {
                 pod.lead(),
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     static PodInfo named(PodInfo pod, String namespace, String name, String group, String hostname, String subdomain) {
@@ -140,6 +142,7 @@ final class MemberPods {
                 pod.lead(),
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 }

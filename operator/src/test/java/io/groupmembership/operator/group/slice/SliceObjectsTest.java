@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.groupmembership.operator.group.slice.SliceSet.SlicePort;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ final class SliceObjectsTest {
             "orders",
             "5",
             "svc-1",
-            false,
+            Map.of(),
             false,
             true,
             false,

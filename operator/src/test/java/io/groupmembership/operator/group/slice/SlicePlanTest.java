@@ -239,7 +239,7 @@ final class SlicePlanTest {
                 "orders",
                 "9",
                 "svc-2",
-                false,
+                Map.of(),
                 false,
                 false,
                 false,

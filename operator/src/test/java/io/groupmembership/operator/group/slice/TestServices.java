@@ -2,6 +2,7 @@ package io.groupmembership.operator.group.slice;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,7 +16,7 @@ final class TestServices {
                 "orders",
                 "1",
                 "svc-1",
-                false,
+                Map.of(),
                 false,
                 false,
                 false,

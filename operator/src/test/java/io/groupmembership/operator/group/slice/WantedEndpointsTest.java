@@ -85,7 +85,7 @@ final class WantedEndpointsTest {
                 "orders",
                 "1",
                 "u",
-                false,
+                Map.of(),
                 false,
                 true,
                 true,

@@ -39,6 +39,8 @@ public class AgentState {
     private final Life life;
     private final Commands commands;
     private final Check check;
+    private final PodProbes probes;
+    private final Trial trial;
     private final LateGoodbyes goodbyes;
 
     private MemberState state = MemberState.JOINING;
@@ -79,6 +81,8 @@ public class AgentState {
         life = new Life(this);
         commands = Commands.of(this);
         check = new Check(this);
+        probes = new PodProbes(this);
+        trial = new Trial(this);
         goodbyes = parts.goodbyes(this);
     }
 
@@ -141,6 +145,14 @@ public class AgentState {
 
     public Check check() {
         return check;
+    }
+
+    public PodProbes probes() {
+        return probes;
+    }
+
+    public Trial trial() {
+        return trial;
     }
 
     public LateGoodbyes goodbyes() {

@@ -16,6 +16,8 @@ public final class ApplicationState {
 
     private final AgentState agent;
     private final Settings settings;
+    private boolean passesCheck;
+    private boolean passesProbes;
     private boolean passes;
 
     /** Empty unless the application runs only on the leader, or for each shard. */
@@ -37,6 +39,8 @@ public final class ApplicationState {
     ApplicationState(AgentState agent) {
         this.agent = agent;
         settings = agent.settings;
+        passesCheck = settings.check().isEmpty();
+        passesProbes = settings.probes().isEmpty();
         requestedStopTime =
                 settings.whileLeader().map(WhileLeader.Options::stopTime).or(settings::perShard);
         // a sidecar that exits would only be started again
@@ -173,17 +177,25 @@ public final class ApplicationState {
     }
 
     void passes() {
-        checked(true, "ready", "");
+        passesCheck = true;
+        checked("");
     }
 
     void fails(String why) {
-        checked(false, "not-ready", ": " + why);
+        passesCheck = false;
+        checked(why);
     }
 
-    private void checked(boolean isPassing, String word, String more) {
+    void probed(boolean isReady, String why) {
+        passesProbes = isReady;
+        checked(why);
+    }
+
+    private void checked(String why) {
+        boolean isPassing = passesCheck && passesProbes;
         if (passes != isPassing) {
             passes = isPassing;
-            agent.line(word, more);
+            agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);
             agent.candidacy().checked(isPassing);
             agent.publish();
         }

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.Candidacy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The options that the rules depend on. */
@@ -52,6 +53,16 @@ public interface Settings {
 
     Optional<? extends Health.Timing> check();
 
+    /** Those of the containers that run only while the pod leads. */
+    default List<DeclaredProbe> probes() {
+        return List.of();
+    }
+
+    /** How long a pod's command must work before its release counts as good. */
+    default Optional<Duration> trial() {
+        return Optional.empty();
+    }
+
     /** Only an agent that answers the heartbeats itself can be fenced. */
     default boolean isLeased() {
         return heartbeat() == HeartbeatMode.UDP;
@@ -77,7 +88,7 @@ public interface Settings {
     }
 
     default Candidacy.Role role() {
-        if (check().isEmpty()) {
+        if (check().isEmpty() && probes().isEmpty()) {
             return Candidacy.Role.UNCHECKED;
         }
         return whileLeader().isPresent() ? Candidacy.Role.STANDS_BY : Candidacy.Role.LEADS_WHEN_READY;

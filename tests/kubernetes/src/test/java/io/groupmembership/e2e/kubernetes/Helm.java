@@ -1,5 +1,6 @@
 package io.groupmembership.e2e.kubernetes;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -12,6 +13,10 @@ final class Helm {
                     BUILD_LIMIT,
                     Kubernetes.HOME.resolve("tests/kubernetes/helm/build").toString())
             .strip();
+
+    Path program() {
+        return Path.of(program);
+    }
 
     /** The directory of a chart. */
     static String chart(String name) {

@@ -179,6 +179,14 @@ final class Kubernetes {
                         .toArray(String[]::new));
     }
 
+    /** Imports an image from a tar. */
+    void load(Path image) {
+        // skips the test if the machine is not ours
+        onServer("true");
+        docker("cp", image.toString(), container.orElseThrow().containerId() + ":/image.tar");
+        onServer("sh", "-c", "ctr -n k8s.io images import /image.tar && rm /image.tar");
+    }
+
     static String docker(String... arguments) {
         return run(
                 COMMAND_LIMIT,

@@ -206,7 +206,7 @@ class NothingLostIT {
         assertThatThrownBy(() -> run("unlabelled", annotated))
                 .hasMessageContainingAll("every replica would run", "lacks the label groupmembership.io/group");
         assertThatThrownBy(() -> run("system", annotated, "--labels=" + GROUP, "-n", "kube-system", "--dry-run=server"))
-                .hasMessageContaining("pods in kube-system never get one");
+                .hasMessageContaining("with allowKubeSystem in the chart");
 
         run("plain");
         namespace.kubectl("annotate", "pod", "plain", WHILE_LEADER);

@@ -142,14 +142,7 @@ class SpringIT {
                 Kubernetes.HOME.resolve("tests/kubernetes/spring-image").toString(),
                 version,
                 directory.toString());
-        Kubernetes kubernetes = Kubernetes.get();
-        // skips the test if the machine is not ours
-        kubernetes.onServer("true");
-        Kubernetes.docker(
-                "cp",
-                directory.resolve("image.tar").toString(),
-                kubernetes.server().orElseThrow().containerId() + ":/shop.tar");
-        kubernetes.onServer("sh", "-c", "ctr -n k8s.io images import /shop.tar && rm /shop.tar");
+        Kubernetes.get().load(directory.resolve("image.tar"));
     }
 
     private static String sample(String name) throws IOException {

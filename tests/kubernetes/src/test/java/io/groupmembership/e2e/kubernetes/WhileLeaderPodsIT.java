@@ -377,8 +377,8 @@ class WhileLeaderPodsIT {
         assertThatThrownBy(() -> namespace.apply(bare("refused").replace("command: [/bin/pause], ", "")))
                 .hasMessageContaining("container 'app' needs a command");
         assertThatThrownBy(() -> namespace.apply(
-                        bare("refused").replace("args: [as-leader]", "livenessProbe: {tcpSocket: {port: 80}}")))
-                .hasMessageContaining("must not have a livenessProbe");
+                        bare("refused").replace("args: [as-leader]", "livenessProbe: {grpc: {port: 80}}")))
+                .hasMessageContaining("must use httpGet, tcpSocket or exec");
     }
 
     @Test

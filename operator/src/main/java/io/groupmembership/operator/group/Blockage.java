@@ -1,0 +1,171 @@
+package io.groupmembership.operator.group;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
+import io.groupmembership.crds.Conditions.Finding;
+import io.groupmembership.crds.Conditions.Status;
+import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.NamespaceRule;
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.cluster.NodePorts;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Finds the NetworkPolicy that keeps a pod and the nodes apart, and writes the policy that would let them through. A rule
+ * with addresses counts as allowing, because the nodes' addresses change.
+ *
+ * @param nodesNamespace the labels of the cluster's namespace
+ */
+record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int ANSWER_PORT =
+            NodePorts.ofBase(NodePorts.DEFAULT_BASE).udp();
+
+    record Policy(String namespace, String name, String resourceVersion, NetworkPolicySpec spec)
+            implements SlimInformer.Info {
+        static Policy of(NetworkPolicy policy) {
+            ObjectMeta metadata = policy.getMetadata();
+            return new Policy(
+                    metadata.getNamespace(),
+                    metadata.getName(),
+                    metadata.getResourceVersion(),
+                    policy.getSpec() == null ? new NetworkPolicySpec() : policy.getSpec());
+        }
+
+        LabelSelector selector() {
+            return spec.getPodSelector() == null ? new LabelSelector() : spec.getPodSelector();
+        }
+
+        boolean isolates(PodInfo pod, String direction) {
+            return namespace.equals(pod.namespace())
+                    && spec.getPolicyTypes().contains(direction)
+                    && NamespaceRule.matches(selector(), pod.labels());
+        }
+    }
+
+    /**
+     * A network need not enforce policies, so only what the pod suffers from is reported.
+     *
+     * @param isSilent whether the pod misses heartbeats
+     * @param isOut whether it is not a member
+     */
+    Optional<Finding> of(PodInfo pod, boolean isSilent, boolean isOut, List<Policy> policies) {
+        List<Policy> ofIngress = policies.stream()
+                .filter(policy -> policy.isolates(pod, "Ingress"))
+                .toList();
+        List<Policy> ofEgress = policies.stream()
+                .filter(policy -> policy.isolates(pod, "Egress"))
+                .toList();
+        // heartbeats fall back to TCP, so either protocol will do
+        boolean hears = ofIngress.isEmpty()
+                || ofIngress.stream()
+                        .flatMap(policy -> policy.spec.getIngress().stream())
+                        .anyMatch(rule -> hasNodes(rule.getFrom(), pod)
+                                && (hasPort(rule.getPorts(), "UDP", pod.heartbeatPort(), MemberPod.HEARTBEAT_PORT_NAME)
+                                        || hasPort(
+                                                rule.getPorts(),
+                                                "TCP",
+                                                pod.heartbeatPort(),
+                                                MemberPod.HEALTH_PORT_NAME)));
+        boolean calls = ofEgress.isEmpty()
+                || ofEgress.stream()
+                        .flatMap(policy -> policy.spec.getEgress().stream())
+                        .anyMatch(rule -> hasNodes(rule.getTo(), pod)
+                                && hasPort(rule.getPorts(), "TCP", ClusterKey.CLIENT_PORT, "http"));
+        if (isOut && !calls) {
+            return Optional.of(
+                    finding(pod, ofEgress, "keeps pod " + pod.name() + " from reaching the nodes", "egress"));
+        }
+        return isSilent && !hears
+                ? Optional.of(finding(pod, ofIngress, "blocks the heartbeats to pod " + pod.name(), "ingress"))
+                : Optional.empty();
+    }
+
+    private boolean hasNodes(List<NetworkPolicyPeer> peers, PodInfo pod) {
+        return peers.isEmpty()
+                || peers.stream()
+                        .anyMatch(peer -> peer.getIpBlock() != null
+                                || ((peer.getNamespaceSelector() == null
+                                                ? pod.namespace().equals(cluster.namespace())
+                                                : NamespaceRule.matches(peer.getNamespaceSelector(), nodesNamespace))
+                                        && (peer.getPodSelector() == null
+                                                || NamespaceRule.matches(
+                                                        peer.getPodSelector(), cluster.nodeLabels()))));
+    }
+
+    private static boolean hasPort(List<NetworkPolicyPort> ports, String protocol, int number, String name) {
+        return ports.isEmpty()
+                || ports.stream()
+                        .filter(port -> protocol.equals(Objects.requireNonNullElse(port.getProtocol(), "TCP")))
+                        .anyMatch(port -> port.getPort() == null
+                                || (port.getPort().getValue() instanceof Integer first
+                                        ? first <= number
+                                                && number <= Objects.requireNonNullElse(port.getEndPort(), first)
+                                        : name.equals(port.getPort().getStrVal())));
+    }
+
+    /** The remedy selects only pods that are isolated already, because it would cut off all others. */
+    private Finding finding(PodInfo pod, List<Policy> isolating, String effect, String direction) {
+        Policy policy = Collections.min(isolating, Comparator.comparing(Policy::name));
+        boolean isIngress = direction.equals("ingress");
+        ObjectNode remedy = JSON.createObjectNode()
+                .put("apiVersion", "networking.k8s.io/v1")
+                .put("kind", "NetworkPolicy");
+        remedy.putObject("metadata")
+                .put("namespace", pod.namespace())
+                .put("name", "gm-" + direction + "-" + pod.group());
+        ObjectNode spec = remedy.putObject("spec");
+        spec.set(
+                "podSelector",
+                JSON.valueToTree(new LabelSelectorBuilder(policy.selector())
+                        .addToMatchLabels(MemberPod.GROUP_LABEL, pod.group())
+                        .build()));
+        spec.putArray("policyTypes").add(isIngress ? "Ingress" : "Egress");
+        ArrayNode rules = spec.putArray(direction);
+        ObjectNode nodes = addRule(
+                        rules,
+                        isIngress ? pod.heartbeatPort() : ClusterKey.CLIENT_PORT,
+                        isIngress ? pod.heartbeatPort() : ANSWER_PORT)
+                .putArray(isIngress ? "from" : "to")
+                .addObject();
+        nodes.putObject("namespaceSelector")
+                .putObject("matchLabels")
+                .put("kubernetes.io/metadata.name", cluster.namespace());
+        nodes.putObject("podSelector")
+                .putObject("matchLabels")
+                .put("app.kubernetes.io/name", ClusterKey.NODE_APPLICATION);
+        if (!isIngress) {
+            ObjectNode _ = addRule(rules, 53, 53);
+        }
+        return new Finding(
+                GroupStatus.NETWORK_BLOCKED,
+                Status.TRUE,
+                "NetworkPolicy",
+                "NetworkPolicy " + policy.name + " " + effect + ". To allow that, run: echo '" + remedy
+                        + "' | kubectl apply -f -");
+    }
+
+    private static ObjectNode addRule(ArrayNode rules, int tcp, int udp) {
+        ObjectNode rule = rules.addObject();
+        ArrayNode ports = rule.putArray("ports");
+        ports.addObject().put("protocol", "TCP").put("port", tcp);
+        ports.addObject().put("protocol", "UDP").put("port", udp);
+        return rule;
+    }
+}

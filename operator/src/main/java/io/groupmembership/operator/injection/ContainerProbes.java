@@ -1,0 +1,267 @@
+package io.groupmembership.operator.injection;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.HTTPGetAction;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Points the probes of containers that stand by at the sidecar, which knows whether the command runs. The kubelet still
+ * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the kubelet
+ * would run it only once.
+ *
+ * @param declared the original probes, for the sidecar
+ * @param rewritten the new probes of each container, by their field
+ */
+record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> rewritten) {
+    static final String VARIABLE = "GM_FORWARD_PROBES";
+
+    private static final ObjectWriter JSON = JsonMapper.builder()
+            .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build()
+            .writer();
+
+    /** For the way through the sidecar, which keeps the declared limit itself. */
+    private static final int EXTRA_SECONDS = 2;
+
+    private static final int USUAL_FAILURES = 3;
+
+    /** Times are seconds. A command has no scheme. */
+    record Declared(
+            String container,
+            String kind,
+            @Nullable String scheme,
+            @Nullable String host,
+            @Nullable Integer port,
+            @Nullable String path,
+            @Nullable String headers,
+            int delay,
+            int period,
+            int timeout,
+            int successes,
+            int failures) {}
+
+    /** @param problems gets a phrase for each probe that can't be forwarded */
+    static ContainerProbes of(Pod pod, Consumer<String> problems) {
+        List<Declared> declared = new ArrayList<>();
+        Map<String, Map<String, Probe>> rewritten = new TreeMap<>();
+        for (Container container : MemberPod.members(pod)) {
+            probes(container)
+                    .forEach((kind, probe) -> declared.add(declared(
+                            container,
+                            kind,
+                            probe,
+                            phrase -> problems.accept("the " + kind + "Probe of container "
+                                    + Refusal.quoted(container.getName()) + " " + phrase))));
+            rewritten.put(container.getName(), rewritten(container));
+        }
+        return new ContainerProbes(List.copyOf(declared), rewritten);
+    }
+
+    private static SequencedMap<String, Probe> probes(Container container) {
+        SequencedMap<String, Probe> probes = new LinkedHashMap<>();
+        Optional.ofNullable(container.getStartupProbe()).ifPresent(probe -> probes.put("startup", probe));
+        Optional.ofNullable(container.getLivenessProbe()).ifPresent(probe -> probes.put("liveness", probe));
+        Optional.ofNullable(container.getReadinessProbe()).ifPresent(probe -> probes.put("readiness", probe));
+        return probes;
+    }
+
+    /** A probe that was added after the injection. Its target may differ from ours: Istio points it at its proxy. */
+    static Optional<String> notForwarded(Pod pod, Container container) {
+        String known = MemberPod.sidecarSetting(pod, VARIABLE).orElse("");
+        Predicate<String> isKnown =
+                kind -> known.contains("{\"container\":\"" + container.getName() + "\",\"kind\":\"" + kind + '"');
+        return probes(container).keySet().stream()
+                .filter(kind -> kind.equals("startup")
+                        || !(isKnown.test(kind) || (kind.equals("liveness") && isKnown.test("startup"))))
+                .findFirst()
+                .map(kind -> kind + "Probe");
+    }
+
+    private static Declared declared(Container container, String kind, Probe probe, Consumer<String> problems) {
+        String scheme = null;
+        String host = null;
+        Integer port = null;
+        String path = null;
+        String headers = null;
+        HTTPGetAction get = probe.getHttpGet();
+        if (get != null) {
+            scheme = "HTTPS".equals(get.getScheme()) ? "https" : "http";
+            host = host(get.getHost(), problems);
+            port = port(get.getPort(), container, problems);
+            path = path(Objects.requireNonNullElse(get.getPath(), ""));
+            headers = headers(get, problems);
+        } else if (probe.getTcpSocket() != null) {
+            scheme = "tcp";
+            host = host(probe.getTcpSocket().getHost(), problems);
+            port = port(probe.getTcpSocket().getPort(), container, problems);
+        } else if (words(probe).isEmpty()) {
+            problems.accept("must use httpGet, tcpSocket or exec");
+        }
+        return new Declared(
+                container.getName(),
+                kind,
+                scheme,
+                host,
+                port,
+                path,
+                headers,
+                orUsual(probe.getInitialDelaySeconds(), 0),
+                orUsual(probe.getPeriodSeconds(), 10),
+                timeout(probe),
+                orUsual(probe.getSuccessThreshold(), 1),
+                orUsual(probe.getFailureThreshold(), USUAL_FAILURES));
+    }
+
+    private static @Nullable String host(@Nullable String host, Consumer<String> problems) {
+        if (host == null || host.isEmpty()) {
+            return null;
+        }
+        try {
+            return new URI("http", host, null, null).getHost();
+        } catch (URISyntaxException e) {
+            problems.accept("must have a name or an address as its host, not " + Refusal.quoted(host));
+            return null;
+        }
+    }
+
+    /** A name counts only in the probe's own container. */
+    private static @Nullable Integer port(@Nullable IntOrString port, Container container, Consumer<String> problems) {
+        String text = port == null ? "" : String.valueOf(port.getValue());
+        Optional<Integer> number = MemberPod.orEmpty(container.getPorts()).stream()
+                .filter(declared -> text.equals(declared.getName()))
+                .findFirst()
+                .map(ContainerPort::getContainerPort)
+                .or(() -> Optional.of(text)
+                        .filter(digits -> digits.matches("[0-9]{1,5}"))
+                        .map(Integer::valueOf));
+        if (number.isEmpty()) {
+            problems.accept("names the port " + Refusal.quoted(text) + ", which the container does not declare");
+        }
+        return number.orElse(null);
+    }
+
+    /** With its query, and escaped as in a request. */
+    private static String path(String text) {
+        StringBuilder path = new StringBuilder(text.startsWith("/") ? "" : "/");
+        String plain = text.replaceFirst("(?s)#.*", "").replaceAll("%(?!\\p{XDigit}{2})", "%25");
+        for (byte b : plain.getBytes(StandardCharsets.UTF_8)) {
+            boolean isSafe = b > ' ' && b < 0x7f && "\"<>\\^`{|}[]".indexOf(b) < 0;
+            path.append(isSafe ? Character.toString(b) : "%%%02X".formatted(b));
+        }
+        return path.toString();
+    }
+
+    private static @Nullable String headers(HTTPGetAction get, Consumer<String> problems) {
+        List<String> lines = MemberPod.orEmpty(get.getHttpHeaders()).stream()
+                .map(header -> header.getName() + ": " + Objects.requireNonNullElse(header.getValue(), ""))
+                .toList();
+        if (lines.stream().anyMatch(line -> line.contains("\n") || line.contains("\r"))) {
+            problems.accept("must have no line break in a header");
+        }
+        return lines.isEmpty() ? null : String.join("\n", lines);
+    }
+
+    private static Map<String, Probe> rewritten(Container container) {
+        Map<String, Probe> probes = new TreeMap<>();
+        Optional<Probe> startup = Optional.ofNullable(container.getStartupProbe());
+        Optional.ofNullable(container.getLivenessProbe())
+                .or(() -> startup.map(probe -> new ProbeBuilder(probe)
+                        .withExec(null)
+                        .withFailureThreshold(USUAL_FAILURES)
+                        .build()))
+                .ifPresent(probe -> probes.put("livenessProbe", forwarded(container, "liveness", probe, startup)));
+        Optional.ofNullable(container.getReadinessProbe())
+                .ifPresent(probe ->
+                        probes.put("readinessProbe", forwarded(container, "readiness", probe, Optional.empty())));
+        return probes;
+    }
+
+    private static Probe forwarded(Container container, String kind, Probe probe, Optional<Probe> startup) {
+        String path = "/probes/" + container.getName() + "/" + kind;
+        ProbeBuilder forwarded = new ProbeBuilder(probe)
+                .withHttpGet(null)
+                .withTcpSocket(null)
+                .withExec(null)
+                .withInitialDelaySeconds(null)
+                .withTimeoutSeconds(Math.max(
+                                timeout(probe),
+                                startup.map(ContainerProbes::timeout).orElse(0))
+                        + EXTRA_SECONDS);
+        List<String> ofStartup = startup.map(ContainerProbes::words).orElse(List.of());
+        return ofStartup.isEmpty() && words(probe).isEmpty()
+                ? forwarded
+                        .withNewHttpGet()
+                        .withPath(path)
+                        .withPort(new IntOrString(MemberPod.FORWARD_PORT))
+                        .endHttpGet()
+                        .build()
+                : forwarded
+                        .withNewExec()
+                        .withCommand(Launcher.probe(path, ofStartup, words(probe)))
+                        .endExec()
+                        .build();
+    }
+
+    private static List<String> words(Probe probe) {
+        return probe.getExec() == null
+                ? List.of()
+                : MemberPod.orEmpty(probe.getExec().getCommand());
+    }
+
+    private static int timeout(Probe probe) {
+        return Math.min(orUsual(probe.getTimeoutSeconds(), 1), Integer.MAX_VALUE - EXTRA_SECONDS);
+    }
+
+    private static int orUsual(@Nullable Integer value, int usual) {
+        return value == null || value == 0 ? usual : value;
+    }
+
+    /** The sidecar's variables. */
+    SequencedMap<String, String> settings() {
+        SequencedMap<String, String> settings = new LinkedHashMap<>();
+        if (!declared.isEmpty()) {
+            try {
+                settings.put(VARIABLE, JSON.writeValueAsString(declared));
+            } catch (JsonProcessingException e) {
+                throw new IllegalStateException(e);
+            }
+            settings.put("GM_FORWARD_PORT", Integer.toString(MemberPod.FORWARD_PORT));
+        }
+        return settings;
+    }
+
+    /** How long the probes allow a good start to take. */
+    Duration startTime() {
+        return Duration.ofSeconds(declared.stream()
+                .mapToLong(probe -> probe.delay()
+                        + (long) probe.period()
+                                * (probe.kind().equals("startup") ? probe.failures() : probe.successes()))
+                .max()
+                .orElse(0));
+    }
+}

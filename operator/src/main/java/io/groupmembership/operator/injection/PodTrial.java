@@ -1,0 +1,136 @@
+package io.groupmembership.operator.injection;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.injection.Refusal.Reason;
+import io.groupmembership.protocol.Durations;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * The trial of a pod's release: the pod is not ready until one pod of its revision has led and worked for a time.
+ *
+ * @param time how long that pod must work
+ * @param limit how long after it has got the lead it must have done so
+ */
+public record PodTrial(Duration time, Duration limit) {
+    /** The operator's annotation for the state of a trial. The sidecar reads it. */
+    public static final String STATE_ANNOTATION = ApiGroup.NAME + "/trial-state";
+
+    /** The operator's annotation that drains a pod because of a trial. */
+    public static final String HOLD_ANNOTATION = ApiGroup.NAME + "/trial-hold";
+
+    public static final String LIMIT_ANNOTATION = ApiGroup.NAME + "/trial-limit";
+    static final String SWITCH_ANNOTATION = ApiGroup.NAME + "/trial";
+    static final String TIME_ANNOTATION = ApiGroup.NAME + "/trial-time";
+    static final List<String> KEYS = List.of(SWITCH_ANNOTATION, LIMIT_ANNOTATION, TIME_ANNOTATION);
+
+    private static final String NAME = "groupmembership-trial";
+    private static final String DIRECTORY = "/var/run/groupmembership-trial";
+    private static final String TIME_VARIABLE = "GM_TRIAL";
+    private static final Duration USUAL_TIME = Duration.ofSeconds(10);
+    private static final Duration SPARE = Duration.ofSeconds(60);
+
+    /** The kubelet and the operator need this long to notice a pass. */
+    private static final Duration LEAST_SPARE = Duration.ofSeconds(5);
+
+    /**
+     * @param isUsual whether the pod has a trial unless its annotation says otherwise
+     * @param startTime what the pod allows for a good start
+     */
+    static Optional<PodTrial> read(Pod pod, boolean isUsual, Duration startTime) throws RefusedException {
+        Map<String, String> annotations = MemberPod.annotations(pod);
+        MemberOptions.checkWord(annotations, SWITCH_ANNOTATION, List.of("true", "false"));
+        Duration time = DurationAnnotation.read(annotations, TIME_ANNOTATION).orElse(USUAL_TIME);
+        Duration limit = DurationAnnotation.read(annotations, LIMIT_ANNOTATION)
+                .orElse(startTime.plus(time).plus(SPARE));
+        if (limit.compareTo(time.plus(LEAST_SPARE)) < 0) {
+            throw new RefusedException(
+                    Reason.INVALID_ANNOTATION,
+                    "annotation " + LIMIT_ANNOTATION + " must be at least "
+                            + DurationAnnotation.text(time.plus(LEAST_SPARE))
+                            + ": it includes the time that the command must work");
+        }
+        boolean isOn = annotations.containsKey(SWITCH_ANNOTATION)
+                ? annotations.get(SWITCH_ANNOTATION).equals("true")
+                : isUsual;
+        return isOn && revision(pod).isPresent() ? Optional.of(new PodTrial(time, limit)) : Optional.empty();
+    }
+
+    /** The trial that the webhook has given a pod. Its limit may have been changed since. */
+    public static Optional<PodTrial> of(Pod pod) {
+        return MemberPod.sidecarSetting(pod, TIME_VARIABLE)
+                .flatMap(PodTrial::parsed)
+                .map(time -> new PodTrial(
+                        time,
+                        parsed(MemberPod.annotations(pod).getOrDefault(LIMIT_ANNOTATION, ""))
+                                .orElse(time.plus(SPARE))));
+    }
+
+    private static Optional<Duration> parsed(String text) {
+        try {
+            return Optional.of(Duration.ofMillis(Durations.millis(text.strip())));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** What the pods of one template share. Empty for a pod that no roll-out replaces, such as that of a Job. */
+    public static Optional<String> revision(Pod pod) {
+        boolean staysUp = Objects.requireNonNullElse(MemberPod.spec(pod).getRestartPolicy(), "Always")
+                .equals("Always");
+        return MemberPod.orEmpty(pod.getMetadata().getOwnerReferences()).stream()
+                .filter(owner -> staysUp && Boolean.TRUE.equals(owner.getController()))
+                .findFirst()
+                .map(owner ->
+                        owner.getUid() + "/" + MemberPod.labels(pod).getOrDefault("controller-revision-hash", ""));
+    }
+
+    /** For a pod that could have a trial, and whose author has not decided. */
+    static Optional<String> warning(Pod pod, boolean hasTrial) {
+        return hasTrial || revision(pod).isEmpty() || MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION)
+                ? Optional.empty()
+                : Optional.of(
+                        "a broken release can replace this one, because standbys are ready without having run: set the annotation "
+                                + SWITCH_ANNOTATION + " to \"true\", or to \"false\" to accept that");
+    }
+
+    SequencedMap<String, String> settings() {
+        SequencedMap<String, String> settings = new LinkedHashMap<>();
+        settings.put(TIME_VARIABLE, DurationAnnotation.text(time));
+        settings.put("GM_TRIAL_FILE", DIRECTORY + "/state");
+        return settings;
+    }
+
+    static Volume volume() {
+        return new VolumeBuilder()
+                .withName(NAME)
+                .withNewDownwardAPI()
+                .addNewItem()
+                .withPath("state")
+                .withNewFieldRef()
+                .withApiVersion("v1")
+                .withFieldPath("metadata.annotations['" + STATE_ANNOTATION + "']")
+                .endFieldRef()
+                .endItem()
+                .endDownwardAPI()
+                .build();
+    }
+
+    static VolumeMount mount() {
+        return new VolumeMountBuilder()
+                .withName(NAME)
+                .withMountPath(DIRECTORY)
+                .withReadOnly(true)
+                .build();
+    }
+}

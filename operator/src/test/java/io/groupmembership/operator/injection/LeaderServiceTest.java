@@ -1,0 +1,59 @@
+package io.groupmembership.operator.injection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.fabric8.zjsonpatch.JsonPatch;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LeaderServiceTest {
+    private static final String ASKED = "labels: {groupmembership.io/leader-of: web}";
+
+    private static JsonNode service(String metadata, String spec) throws IOException {
+        return InjectionCase.YAML.readTree("{metadata: {" + metadata + "}, spec: {" + spec + "}}");
+    }
+
+    private static JsonNode admitted(JsonNode service, JsonNode before) throws RefusedException {
+        return JsonPatch.apply(LeaderService.patch(service, before), service);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itIsNarrowedOnceAndRestoredWhenItsOwnerStopsAsking(boolean publishes) throws Exception {
+        JsonNode original = service(ASKED, "selector: {app: web}, publishNotReadyAddresses: " + publishes);
+
+        JsonNode narrowed = admitted(original, NullNode.getInstance());
+
+        assertThat(narrowed.get("spec"))
+                .isEqualTo(service(
+                                "",
+                                "selector: {app: web, groupmembership.io/serving: web}, publishNotReadyAddresses: true")
+                        .get("spec"));
+        assertThat(admitted(narrowed, narrowed)).isEqualTo(narrowed);
+        JsonNode unasked = narrowed.deepCopy();
+        unasked.withObject("/metadata").remove("labels");
+        assertThat(admitted(unasked, narrowed).get("spec")).isEqualTo(original.get("spec"));
+    }
+
+    @Test
+    void aSelectorThatItsOwnerHasWrittenStays() throws Exception {
+        JsonNode own = service("", "selector: {groupmembership.io/serving: web}");
+
+        assertThat(LeaderService.patch(own, own)).isEmpty();
+    }
+
+    @Test
+    void aMistakeIsRefusedWithItsField() {
+        assertThatThrownBy(() -> admitted(service(ASKED, ""), NullNode.getInstance()))
+                .hasMessageContaining("requires spec.selector");
+        assertThatThrownBy(() -> admitted(
+                        service("annotations: {groupmembership.io/leader-of: Web!}", "selector: {a: b}"),
+                        NullNode.getInstance()))
+                .hasMessageContainingAll("leader-of", "'Web!'");
+    }
+}

@@ -1,0 +1,73 @@
+- op: replace
+  path: /metadata/name
+  value: web-1
+- op: add
+  path: /metadata/annotations/groupmembership.io~1run
+  value: while-leader
+- op: add
+  path: /metadata/annotations/groupmembership.io~1trial
+  value: "true"
+- op: copy
+  from: /spec/containers/0/name
+  path: /metadata/annotations/groupmembership.io~1containers
+- op: add
+  path: /metadata/ownerReferences
+  value:
+  - apiVersion: batch/v1
+    kind: Job
+    name: web
+    uid: rs-1
+    controller: true
+- op: replace
+  path: /spec/containers/0/image
+  value: shop/web:1
+- op: remove
+  path: /spec/containers/0/ports
+- op: add
+  path: /spec/containers/0/command
+  value:
+  - /.groupmembership/gm-launcher
+  - --port
+  - "7117"
+  - --
+  - /bin/web
+- op: add
+  path: /spec/containers/0/volumeMounts
+  value:
+  - mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: true
+- op: replace
+  path: /spec/initContainers/0/env/7/value
+  value: $(GM_POD_IP):7118
+- op: add
+  path: /spec/initContainers/0/env/14
+  value:
+    name: GM_WHILE_LEADER
+    value: "true"
+- op: add
+  path: /spec/initContainers/0/volumeMounts/1
+  value:
+    mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: false
+- op: add
+  path: /spec/initContainers/0/lifecycle
+  value:
+    postStart:
+      exec:
+        command:
+        - /app/gm-launcher
+        - --install
+        - /.groupmembership/gm-launcher
+- op: add
+  path: /spec/volumes/1
+  value:
+    emptyDir:
+      medium: Memory
+      sizeLimit: 1Mi
+    name: groupmembership-launcher
+- op: add
+  path: /spec/restartPolicy
+  value: Never
+

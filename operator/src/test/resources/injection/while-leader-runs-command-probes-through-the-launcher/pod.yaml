@@ -1,0 +1,17 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: web-1
+  labels: {groupmembership.io/group: payments}
+  ownerReferences:
+    - {apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: rs-1, controller: true}
+  annotations:
+    groupmembership.io/run: while-leader
+    groupmembership.io/trial: "false"
+spec:
+  containers:
+    - name: app
+      image: shop/web:1
+      command: [/bin/web]
+      startupProbe: {exec: {command: [test, -f, /started]}, timeoutSeconds: 20}
+      readinessProbe: {exec: {command: [/bin/ready]}}

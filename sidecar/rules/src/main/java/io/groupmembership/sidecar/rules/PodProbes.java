@@ -1,0 +1,164 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Answers the kubelet's probes of containers that run only while the pod leads.
+ *
+ * <ol>
+ *   <li>A standby passes. A leader gets its application's result.
+ *   <li>Delays and the startup probe count from the start of each run. The kubelet would use them up while the pod stands
+ *       by, so the startup probe takes the place of the liveness probe until it passes. It may fail for as long as its
+ *       failures would take.
+ *   <li>The member is ready once all containers have started, and while their readiness probes pass by their thresholds.
+ *       The first success is awaited eagerly, because nobody serves until then.
+ * </ol>
+ */
+public final class PodProbes {
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
+
+    /** What follows from the kubelet's question. */
+    public sealed interface Step {}
+
+    /** @param failure empty for a pass */
+    public record Verdict(Optional<String> failure) implements Step {
+        static final Verdict PASS = new Verdict(Optional.empty());
+    }
+
+    /** Try this, and report the result to {@link #finished}. */
+    public record Attempt(DeclaredProbe probe, long token) implements Step {}
+
+    private static final class Tally {
+        boolean passes;
+        boolean hasSucceeded;
+
+        /** The results in a row that contradict {@link #passes}. */
+        int against;
+    }
+
+    private final AgentState agent;
+    private final List<DeclaredProbe> probes;
+    private final Map<DeclaredProbe, Tally> tallies = new HashMap<>();
+
+    /** Of the present run; 0 in a standby. */
+    private long token;
+
+    private long startedNanos;
+    private long pauseEndsNanos;
+    private int turn;
+
+    PodProbes(AgentState agent) {
+        this.agent = agent;
+        this.probes = agent.settings.probes();
+    }
+
+    /** Empty if the pod has no such probe. */
+    public Optional<Step> asked(String container, DeclaredProbe.Kind kind) {
+        follow();
+        boolean isReadiness = kind == DeclaredProbe.Kind.READINESS;
+        Optional<DeclaredProbe> own = find(container, kind);
+        if (kind == DeclaredProbe.Kind.STARTUP
+                || (own.isEmpty()
+                        && (isReadiness
+                                || find(container, DeclaredProbe.Kind.STARTUP).isEmpty()))) {
+            return Optional.empty();
+        }
+        Optional<DeclaredProbe> due = pendingStartup(container).or(() -> own).filter(this::isPastDelay);
+        if (token == 0) {
+            return Optional.of(Verdict.PASS);
+        }
+        if (isReadiness && !due.equals(own)) {
+            return Optional.of(new Verdict(Optional.of("the command is still starting")));
+        }
+        return Optional.of(due.<Step>map(probe -> new Attempt(probe, token)).orElse(Verdict.PASS));
+    }
+
+    public Optional<DeclaredProbe> find(String container, DeclaredProbe.Kind kind) {
+        return probes.stream()
+                .filter(probe -> probe.kind() == kind && probe.container().equals(container))
+                .findFirst();
+    }
+
+    /** A probe that the sidecar should try by itself now. Report the result to {@link #finished}. */
+    public Optional<Attempt> due() {
+        follow();
+        List<DeclaredProbe> awaited = probes.stream()
+                .filter(probe -> token != 0 && probe.target().isPresent() && !tally(probe).hasSucceeded)
+                .filter(probe -> probe.kind() == DeclaredProbe.Kind.STARTUP
+                        || (probe.kind() == DeclaredProbe.Kind.READINESS
+                                && pendingStartup(probe.container()).isEmpty()))
+                .filter(this::isPastDelay)
+                .toList();
+        if (awaited.isEmpty() || !agent.agenda.hasReached(pauseEndsNanos)) {
+            return Optional.empty();
+        }
+        DeclaredProbe probe = awaited.get(Math.floorMod(turn++, awaited.size()));
+        long pauseNanos = Math.min(
+                agent.agenda.since(startedNanos).toNanos() / 10, probe.period().toNanos());
+        pauseEndsNanos = agent.agenda.now() + Math.max(pauseNanos, SHORTEST_PAUSE.toNanos());
+        return Optional.of(new Attempt(probe, token));
+    }
+
+    public Verdict finished(Attempt attempt, Optional<String> failure) {
+        follow();
+        if (token == 0 || attempt.token() != token) {
+            // a command that is being stopped may fail
+            return Verdict.PASS;
+        }
+        DeclaredProbe probe = attempt.probe();
+        boolean isStartup = probe.kind() == DeclaredProbe.Kind.STARTUP;
+        Tally tally = tally(probe);
+        if (failure.isEmpty() && !tally.hasSucceeded) {
+            tally.hasSucceeded = true;
+            pauseEndsNanos = agent.agenda.now();
+            agent.agenda.changed();
+        }
+        tally.against = tally.passes == failure.isEmpty() ? 0 : tally.against + 1;
+        if (tally.against >= (tally.passes ? probe.failures() : probe.successes())) {
+            tally.passes = !tally.passes;
+            tally.against = 0;
+        }
+        report(failure.orElse(""));
+        long allowedSeconds = probe.initialDelay().toSeconds() + probe.period().toSeconds() * probe.failures();
+        return isStartup && agent.agenda.since(startedNanos).toSeconds() < allowedSeconds
+                ? Verdict.PASS
+                : new Verdict(failure);
+    }
+
+    private void follow() {
+        long present = agent.application().term();
+        if (present != token) {
+            token = present;
+            startedNanos = agent.agenda.now();
+            pauseEndsNanos = startedNanos;
+            tallies.clear();
+            report("it does not lead");
+        }
+    }
+
+    private void report(String why) {
+        boolean isReady = token != 0
+                && probes.stream().allMatch(probe -> switch (probe.kind()) {
+                    case STARTUP -> tally(probe).hasSucceeded;
+                    case READINESS -> tally(probe).passes;
+                    case LIVENESS -> true;
+                });
+        agent.application().probed(isReady, why);
+    }
+
+    private Optional<DeclaredProbe> pendingStartup(String container) {
+        return find(container, DeclaredProbe.Kind.STARTUP).filter(probe -> !tally(probe).hasSucceeded);
+    }
+
+    private boolean isPastDelay(DeclaredProbe probe) {
+        return agent.agenda.hasReached(startedNanos + probe.initialDelay().toNanos());
+    }
+
+    private Tally tally(DeclaredProbe probe) {
+        return tallies.computeIfAbsent(probe, _ -> new Tally());
+    }
+}

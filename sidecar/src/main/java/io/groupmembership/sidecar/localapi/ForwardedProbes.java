@@ -1,0 +1,123 @@
+package io.groupmembership.sidecar.localapi;
+
+import io.groupmembership.sidecar.check.KubeletProbe;
+import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.PodProbes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Serves the probes that the webhook has pointed at the sidecar, as {@code /probes/CONTAINER/liveness} or {@code
+ * …/readiness}. It has a port of its own, because it waits for the application, which the heartbeat port must never do.
+ *
+ * <p>The kubelet calls the pod's address. The launcher calls loopback, and only there may results of commands be reported.
+ */
+public final class ForwardedProbes implements Closeable {
+    private static final Pattern PATH = Pattern.compile("/probes/([a-z0-9-]+)/(liveness|readiness)");
+    private static final Pattern RESULT = Pattern.compile("([0-9]{1,18})\\.(STARTUP|LIVENESS|READINESS)&([0-9]{1,3})");
+    private static final int MAX_CONNECTIONS = 32;
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final int TIMED_OUT = 124;
+
+    private final StatusBoard board;
+    private final ErrorLines errors;
+    private final List<HttpListener> listeners = new ArrayList<>();
+    private final Worker eager;
+
+    public ForwardedProbes(InetSocketAddress address, StatusBoard board, ErrorLines errors) throws IOException {
+        this.board = board;
+        this.errors = errors;
+        InetSocketAddress own = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), address.getPort());
+        listeners.add(new HttpListener(
+                address, MAX_CONNECTIONS, ANSWER_LIMIT, (request, answer) -> serve(request, answer, false)));
+        listeners.add(new HttpListener(
+                own, MAX_CONNECTIONS, ANSWER_LIMIT, (request, answer) -> serve(request, answer, true)));
+        eager = new Worker(
+                "probes", () -> attempt(board.await(agent -> agent.probes().due())));
+    }
+
+    private void serve(HttpListener.Request request, HttpAnswer answer, boolean isLauncher) throws IOException {
+        Matcher path = PATH.matcher(request.path());
+        Optional<PodProbes.Step> step = Optional.empty();
+        if (path.matches() && request.method().equals("GET")) {
+            DeclaredProbe.Kind kind = DeclaredProbe.Kind.valueOf(path.group(2).toUpperCase(Locale.ROOT));
+            step = board.apply(agent -> agent.probes().asked(path.group(1), kind));
+        } else if (path.matches() && isLauncher && !request.ofPage()) {
+            step = reported(path.group(1), request.query());
+        }
+        if (step.isEmpty()) {
+            answer.refuse(404, "not-found", "the pod declares no such probe");
+            return;
+        }
+        switch (step.get()) {
+            case PodProbes.Verdict verdict -> send(verdict, request, answer);
+            case PodProbes.Attempt(DeclaredProbe probe, long token)
+            when probe.target().isEmpty() ->
+                answer.send(
+                        202,
+                        "text/plain",
+                        "run " + token + "." + probe.kind()
+                                + (probe.kind() == DeclaredProbe.Kind.STARTUP ? " 1 " : " 0 ")
+                                + probe.timeout().toSeconds() + "\n");
+            case PodProbes.Attempt attempt -> {
+                answer.endWithin(attempt.probe().timeout().plus(ANSWER_LIMIT));
+                try {
+                    send(attempt(attempt), request, answer);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    private Optional<PodProbes.Step> reported(String container, String query) {
+        Matcher result = RESULT.matcher(query);
+        if (!result.matches()) {
+            return Optional.empty();
+        }
+        int code = Integer.parseInt(result.group(3));
+        Optional<String> failure = Optional.of(
+                        code == TIMED_OUT
+                                ? "the probe's command has timed out"
+                                : "the probe's command exited with " + code)
+                .filter(_ -> code != 0);
+        return board.apply(agent -> agent.probes()
+                .find(container, DeclaredProbe.Kind.valueOf(result.group(2)))
+                .filter(probe -> probe.target().isEmpty())
+                .map(probe -> agent.probes()
+                        .finished(new PodProbes.Attempt(probe, Long.parseLong(result.group(1))), failure)));
+    }
+
+    private PodProbes.Verdict attempt(PodProbes.Attempt attempt) throws InterruptedException {
+        Optional<String> failure = new KubeletProbe(attempt.probe().target().orElseThrow())
+                .failure(attempt.probe().timeout());
+        return board.apply(agent -> agent.probes().finished(attempt, failure));
+    }
+
+    /** The kubelet's event has only the status, so the reason goes into the log. */
+    private void send(PodProbes.Verdict verdict, HttpListener.Request request, HttpAnswer answer) throws IOException {
+        verdict.failure().ifPresent(why -> errors.sayAtTimes(request.path() + " fails: " + why));
+        answer.send(
+                verdict.failure().isEmpty() ? 200 : 503,
+                "text/plain",
+                verdict.failure().map(why -> "failed: " + why).orElse("ok") + "\n");
+    }
+
+    @Override
+    public void close() {
+        eager.close();
+        listeners.forEach(HttpListener::close);
+    }
+}

@@ -1,0 +1,77 @@
+package io.groupmembership.sidecar.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.groupmembership.sidecar.rules.DeclaredProbe;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KubeletProbeTest {
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer server;
+
+    /** The path has the status, and the query where to go. */
+    @BeforeEach
+    void serve() throws IOException {
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            URI url = exchange.getRequestURI();
+            requests.add(url.getPath() + " " + exchange.getRequestHeaders().get("Host")
+                    + exchange.getRequestHeaders().get("Accept")
+                    + exchange.getRequestHeaders().get("X-Key"));
+            if (url.getQuery() != null) {
+                exchange.getResponseHeaders()
+                        .add("Location", url.getQuery().equals("again") ? "?again" : url.getQuery());
+            }
+            exchange.sendResponseHeaders(Integer.parseInt(url.getPath().substring(1)), -1);
+            exchange.close();
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private String failure(String path, String... headers) throws InterruptedException {
+        URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
+        return new KubeletProbe(new DeclaredProbe.Target(url, List.of(headers)))
+                .failure(Duration.ofSeconds(30))
+                .orElse("none");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/204, none, 1",
+        "/304, none, 1",
+        "/302, none, 1",
+        "/400, HTTP status 400, 1",
+        "/302?/200, none, 2",
+        "/307?/503, HTTP status 503, 2",
+        "/301?http://localhost:1/503, none, 1",
+        "/302?again, stopped after 10 redirects, 10"
+    })
+    void statusesAndRedirectsCountAsForTheKubelet(String path, String expected, int count) throws InterruptedException {
+        assertThat(failure(path)).isEqualTo(expected);
+        assertThat(requests).hasSize(count);
+    }
+
+    @Test
+    void headersAreSentAlsoAfterARedirect() throws InterruptedException {
+        assertThat(failure("/302?/200", "host: shop.example", "Accept: ", "X-Key: a", "X-Key: b"))
+                .isEqualTo("none");
+
+        assertThat(requests).containsExactly("/302 [shop.example]null[a, b]", "/200 [shop.example]null[a, b]");
+    }
+}

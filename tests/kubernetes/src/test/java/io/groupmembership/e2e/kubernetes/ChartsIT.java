@@ -1,0 +1,127 @@
+package io.groupmembership.e2e.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.groupmembership.testing.ManualFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guide to charts works as it is written, with Helm's own chart and a real Pushgateway, while requests flow. */
+@Tag("long")
+class ChartsIT {
+    private static final Path PAGE = Kubernetes.HOME.resolve("docs/charts.md");
+
+    private final Kubernetes kubernetes = Kubernetes.get();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theProgramRunsOnceThroughFailoverUpgradesAndARollback() throws Exception {
+        Iterator<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(block -> block.group(1))
+                .iterator();
+        prepare();
+        AtomicLong mostCopies = new AtomicLong();
+        try (Namespace namespace = new Namespace("charts");
+                ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor()) {
+            namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
+            var _ = counter.scheduleWithFixedDelay(
+                    () -> mostCopies.accumulateAndGet(copies(), Math::max), 0, 100, TimeUnit.MILLISECONDS);
+            type("kubectl config set-context --current --namespace charts");
+
+            assertThat(type(blocks.next())).contains("[\"/bin/pushgateway\"]");
+            assertThat(type(blocks.next())).contains("STATUS: deployed");
+            Requests requests = Requests.start(namespace, "web", "9091/-/ready");
+            requests.during("chart: the leader is deleted", () -> type(blocks.next()));
+            requests.during("chart: a good upgrade", () -> type(blocks.next()));
+            List<String> good = pods(namespace, "2");
+            assertThat(good).hasSize(2);
+
+            requests.during(
+                    "chart: a broken upgrade",
+                    () -> assertThatThrownBy(() -> type(blocks.next())).hasMessageContaining("UPGRADE FAILED"));
+            assertThat(pods(namespace, "2")).isEqualTo(good);
+            requests.during(
+                    "chart: the rollback",
+                    () -> assertThat(type(blocks.next()))
+                            .contains("TrialFailed", "container web exited with code 127"));
+            assertThat(pods(namespace, "2")).isEqualTo(good);
+            assertThat(namespace.endpoints("web")).hasSize(1);
+
+            type("kubectl annotate service web groupmembership.io/leader-of-");
+            assertThat(namespace.kubectl("get", "service", "web", "-o", "yaml"))
+                    .doesNotContain("groupmembership.io", "publishNotReadyAddresses");
+            namespace.await(
+                    "the Service has all pods again",
+                    () -> namespace.endpoints("web").equals(Set.copyOf(good)));
+        }
+        assertThat(mostCopies).hasValue(1);
+        assertThat(type(blocks.next())).contains("replicas: 2");
+        assertThat(blocks.hasNext()).isFalse();
+    }
+
+    private void prepare() throws IOException {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        Kubernetes.run(
+                Namespace.PATIENCE,
+                Kubernetes.HOME.resolve("tests/kubernetes/pushgateway-images").toString(),
+                directory.toString());
+        Stream.of("1", "2", "broken").forEach(tag -> kubernetes.load(directory.resolve(tag + ".tar")));
+        Kubernetes.docker("load", "-i", directory.resolve("1.tar").toString());
+        Workstation.of(kubernetes, bin);
+        Files.createSymbolicLink(bin.resolve("helm"), new Helm().program());
+        ManualFile.save(PAGE, "values.yaml", directory);
+        ManualFile.save(PAGE, "two-replicas/plugin.yaml", directory);
+    }
+
+    private String type(String commands) {
+        String output = Kubernetes.run(
+                Namespace.PATIENCE,
+                "env",
+                "-C",
+                directory.toString(),
+                "HOME=" + directory,
+                "HELM_PLUGINS=" + directory.resolve("plugins"),
+                "KUBECONFIG=" + directory.resolve("bin/kubeconfig"),
+                "PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH"),
+                "bash",
+                "-ec",
+                commands);
+        System.out.println(commands + output);
+        return output;
+    }
+
+    /** The processes of containers are among those of this machine. */
+    private static long copies() {
+        return ProcessHandle.allProcesses()
+                .filter(process -> process.info().command().equals(Optional.of("/bin/pushgateway")))
+                .count();
+    }
+
+    private static List<String> pods(Namespace namespace, String tag) {
+        return namespace.pods("app.kubernetes.io/name", "web").stream()
+                .filter(pod ->
+                        pod.getSpec().getContainers().getFirst().getImage().endsWith(":" + tag))
+                .map(pod -> pod.getMetadata().getName())
+                .sorted()
+                .toList();
+    }
+}
