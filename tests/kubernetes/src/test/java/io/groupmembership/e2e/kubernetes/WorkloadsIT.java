@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,7 @@ class WorkloadsIT {
         AtomicReference<String> found = new AtomicReference<>();
         namespace.await(
                 "another pod serves", () -> !List.of("", former).contains(found.updateAndGet(_ -> serving(group))));
-        return found.get();
+        return Objects.requireNonNull(found.get());
     }
 
     private int restarts(String pod) {
