@@ -31,6 +31,7 @@ public interface NodeSettings {
     @WithDefault("7700")
     int basePort();
 
+    /** The directory for the node's identity, log and snapshots. Required. */
     Path dataDir();
 
     /** How long a request may take before it is answered with 503. */
@@ -55,7 +56,7 @@ public interface NodeSettings {
     Optional<String> nodeLease();
 
     /**
-     * The file with the cluster's secrets, one per line: a key id and Base64. Without it heartbeats are sealed with a
+     * The file with the cluster's secrets, the same on all nodes; reloaded every ten seconds. Without it heartbeats are sealed with a
      * key that anyone can compute.
      */
     Optional<Path> secretsFile();
@@ -64,15 +65,15 @@ public interface NodeSettings {
     @WithDefault("5m")
     Duration secretsGrace();
 
-    /** How many requests may wait for a batch; further ones get 429. */
+    /** How many requests may wait for a batch; more get 429. Leaves, deletions and handovers have twice the room. */
     @WithDefault("16384")
     int queueCapacity();
 
-    /** Log entries between two snapshots. */
+    /** Log entries between two snapshots, unless the log reaches 64 MiB first. */
     @WithDefault("100000")
     long snapshotEntries();
 
-    /** The shortest time without a message from the leader before an election; the longest is twice that. */
+    /** The shortest time without a message from the leader before an election; the longest is twice that. A node without a majority ends its streams after six times this, and 3 s at least. */
     @WithDefault("500ms")
     Duration electionTimeout();
 
@@ -82,7 +83,7 @@ public interface NodeSettings {
      */
     OptionalInt maxFormatLevel();
 
-    /** How many streams of changes one node serves. */
+    /** How many streams of changes one node serves; more get 503. */
     @WithDefault("20000")
     int maxWatchers();
 
@@ -96,7 +97,7 @@ public interface NodeSettings {
     @WithDefault("false")
     boolean logJson();
 
-    /** The collector for traces, by OTLP over HTTP. Without it no traces are sent. */
+    /** The collector for traces, by OTLP over HTTP, as in {@code http://collector:4318}. Without it no traces are sent. */
     Optional<String> traces();
 
     /** Whether the node may listen without TLS on addresses other than loopback. */

@@ -3,6 +3,7 @@ package io.groupmembership.node.http;
 import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.TrustedProxies;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.RoutingContext;
@@ -40,7 +41,11 @@ public class AccessAudit {
 
     /** @param kind value of the metric's tag "reason" */
     void denied(RoutingContext http, Caller caller, Attributes wanted, String kind, String reason) {
-        metrics.counter("gm.access.denied", "reason", kind).increment();
+        Counter.builder("gm.access.denied")
+                .description("Requests that were denied")
+                .tag("reason", kind)
+                .register(metrics)
+                .increment();
         write(http, caller, wanted, "deny", reason);
     }
 

@@ -10,6 +10,7 @@ import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.certs.CertificateSet;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.ReferencePage;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -125,6 +129,27 @@ class PrometheusIT {
         for (String figure : figures(rules)) {
             assertThat(prometheus.query(figure)).as(figure).isNotEmpty();
         }
+
+        // and the reference has every figure, also those that need a limit or a denied request
+        assertThat(GmRun.of(
+                                directory,
+                                as(certificates, "admin"),
+                                "limits",
+                                "--groups",
+                                "100",
+                                "--server",
+                                cluster.urls())
+                        .status())
+                .isZero();
+        assertThat(GmRun.of(directory, as(certificates, "prometheus"), "groups", "--server", cluster.urls())
+                        .status())
+                .isNotZero();
+        await("the limit and the denial are reported")
+                .atMost(ProcessCluster.LIMIT)
+                .until(() -> !prometheus
+                        .query("count(gm_namespace_max) and count(gm_access_denied_total)")
+                        .isEmpty());
+        reference(prometheus).check(DOCUMENTS.resolve("reference/metrics.md"));
 
         // and each panel shows something, but nothing of another Java application
         await("the other application has a rate")
@@ -268,6 +293,33 @@ class PrometheusIT {
                         .map(url -> "{url: \"%s\", refresh_interval: 1s, tls_config: %s}"
                                 .formatted(url.resolve("/v1/namespaces/default/groups/payments/prometheus"), tls))
                         .collect(Collectors.joining(", "))));
+    }
+
+    private static ReferencePage reference(PrometheusProcess prometheus) throws IOException, InterruptedException {
+        Map<String, Set<String>> labels = new TreeMap<>();
+        for (JsonNode series : prometheus.query("{__name__=~'gm_.*'}").findValues("metric")) {
+            Set<String> own = labels.computeIfAbsent(series.path("__name__").asText(), _ -> new TreeSet<>());
+            series.fieldNames().forEachRemaining(own::add);
+            own.removeAll(Set.of("__name__", "job", "instance", "gm_cluster"));
+        }
+        ReferencePage page = new ReferencePage("Metrics of a node", """
+                What a node with TLS and a policy file exports, besides the metrics of Java and HTTP. Some appear only
+                when there is something to count. [Monitoring](../monitoring.md#metrics) says which to watch, and lists
+                those that exist only on Kubernetes.
+                """);
+        page.table("metric", "type", "labels", "meaning");
+        JsonNode families = prometheus.metadata();
+        labels.forEach((name, own) -> {
+            JsonNode family = families.path(families.has(name) ? name : name.replaceFirst("_(total|count|sum)$", ""))
+                    .path(0);
+            assertThat(family.path("help").asText()).as("the help of " + name).isNotBlank();
+            page.row(
+                    "`" + name + "`",
+                    family.path("type").asText(),
+                    String.join(", ", own),
+                    family.path("help").asText());
+        });
+        return page;
     }
 
     private static List<String> figures(JsonNode rules) throws IOException {

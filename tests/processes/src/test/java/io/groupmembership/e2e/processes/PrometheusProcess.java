@@ -64,6 +64,11 @@ final class PrometheusProcess implements Started.Part {
         return data("/api/v1/rules").at("/groups/0/rules");
     }
 
+    /** The type and the help of each family of metrics, by its name. */
+    JsonNode metadata() throws IOException, InterruptedException {
+        return data("/api/v1/metadata");
+    }
+
     private JsonNode data(String path) throws IOException, InterruptedException {
         NodeApi.Answer answer = api.get(path);
         if (answer.status() != 200) {
