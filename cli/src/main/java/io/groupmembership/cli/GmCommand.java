@@ -155,6 +155,7 @@ public final class GmCommand implements Callable<Integer> {
     private static Map<String, Supplier<Object>> commandsOfCheckout(Invocation invocation) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("build", () -> elsewhere(invocation, "build", "Build now, even if nothing has changed."));
+        commands.put("docs", () -> elsewhere(invocation, "docs", "Build the manual as a site with search."));
         commands.put("test", () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast | --all] [suite]."));
         commands.put(
                 "simulate",
