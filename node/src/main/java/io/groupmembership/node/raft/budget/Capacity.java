@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.budget;
 import io.groupmembership.membership.StateSize;
 import java.nio.file.Path;
 
-/** How much of a node's heap and volume the state may take. {@code docs/limits.md} accounts for the rest. */
+/** How much of a node's heap and volume the state may take. {@code docs/internals/bounds.md} has the rest. */
 public final class Capacity {
     private static final long RESERVE_BYTES = 384L << 20;
 

@@ -52,33 +52,36 @@ class GuidesIT {
     }
 
     @Test
-    void aPythonProgramKnowsWhetherItLeads() throws Exception {
+    void aPythonProgramLeadsAndOwnsShards() throws Exception {
         Path page = DOCS.resolve("python.md");
-        install(page, Toolchains.pipSettings(), "worker.py", "indexer.py");
+        install(page, "python", Toolchains.pipSettings(), "worker.py");
 
         leadsAndStops(page, "snakes", "venv/bin/python worker.py");
-        type(page, "Own shards");
+        ManualFile.save(DOCS.resolve("shards.md"), "shards.py", directory);
+        type(DOCS.resolve("shards.md"), "In your own code");
     }
 
     @Test
     void aGoProgramKnowsWhetherItLeads() throws Exception {
         Path page = DOCS.resolve("go.md");
-        install(page, Map.of(), "worker.go", "indexer/main.go");
+        install(page, "go", Map.of(), "worker.go", "indexer/main.go");
         Toolchains.run(directory, "go", "build", "-o", "index", "./indexer");
 
         leadsAndStops(page, "gophers", "./worker");
         type(page, "Own shards");
     }
 
-    /** Saves the guide's programs, and installs the package from its path. That may take too long for a terminal. */
-    private static void install(Path page, Map<String, String> settings, String... programs) throws Exception {
+    /** Saves the guide's programs, and installs the package from a release's file. That may take too long for a terminal. */
+    private static void install(Path page, String language, Map<String, String> settings, String... programs)
+            throws Exception {
         for (String program : programs) {
             assertThat(Files.readAllLines(ManualFile.save(page, program, directory)))
                     .hasSizeLessThan(30);
         }
+        String pack = Home.PATH.resolve("deploy/packages/sources").toString();
+        Toolchains.run(directory, pack, language, "groupmembership-VERSION-" + language + ".tar.gz");
         for (ManualCommand command : ManualCommand.below(page, "Install").getFirst()) {
-            String text = command.text().replace("/path/to/checkout", Home.PATH.toString());
-            Toolchains.run(directory, settings, "bash", "-c", text);
+            Toolchains.run(directory, settings, "bash", "-c", command.text());
         }
     }
 
@@ -105,12 +108,8 @@ class GuidesIT {
     }
 
     @Test
-    void commandsAndPythonProgramsDivideShards() throws Exception {
-        Path page = DOCS.resolve("shards.md");
-        assertThat(Files.readAllLines(ManualFile.save(page, "shards.py", directory)))
-                .hasSizeLessThan(50);
-
-        type(page, "One process for each shard", "In your own code");
+    void commandsDivideShards() throws Exception {
+        type(DOCS.resolve("shards.md"), "One process for each shard");
     }
 
     @Test

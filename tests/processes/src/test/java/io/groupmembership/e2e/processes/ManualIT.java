@@ -4,6 +4,7 @@ import io.groupmembership.e2e.client.Started;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,9 +26,15 @@ class ManualIT {
     void oneReaderTakesTheFirstStepsCallsTheApiAndRestoresABackup() throws Exception {
         OwnMachine machine = OwnMachine.start(directory);
         Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
-        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("start.md"), "Run a cluster")) {
-            terminal(machine).type(block);
+        List<Terminal> terminals = new ArrayList<>();
+        for (String heading : List.of("Run a cluster", "Ask what happened", "Add a server without an agent")) {
+            for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("start.md"), heading)) {
+                terminals.add(terminal(machine));
+                terminals.getLast().type(block);
+            }
         }
+        // the standby has taken over
+        terminals.get(2).awaitLine("b works");
 
         Terminal terminal = terminal(machine);
         // the next page starts the same listener

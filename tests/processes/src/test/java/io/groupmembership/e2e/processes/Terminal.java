@@ -96,6 +96,10 @@ final class Terminal implements Started.Part {
                 .until(() -> text().lines().toList().getLast().startsWith(beginning));
     }
 
+    void awaitLine(String line) {
+        await("the line " + line).atMost(LIMIT).until(() -> text().lines().anyMatch(line::equals));
+    }
+
     private String text() throws IOException {
         return Files.readString(screen, StandardCharsets.UTF_8);
     }

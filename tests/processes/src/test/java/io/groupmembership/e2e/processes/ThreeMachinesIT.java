@@ -91,14 +91,14 @@ class ThreeMachinesIT {
     }
 
     private static List<PackageMachine> recover(OwnMachine bridge, PackageMachine survivor) throws Exception {
-        survivor.type(manual("operations.md", "Recovery outside Kubernetes", 0));
+        survivor.type(manual("recovery.md", "Recovery outside Kubernetes", 0));
         survivor.type("gm kv get late --server 10.0.0.3:7700", "without-second");
         survivor.type("gm recover --admin 10.0.0.3:7740 -o json 2>/dev/null | grep -F '\"recoveryEpoch\" : 1,'", "");
 
         eventually(survivor, "gm check --server 10.0.0.3:7700", "the cluster has one node");
 
         List<PackageMachine> added = List.of(emptyNode(bridge, 1), emptyNode(bridge, 2));
-        survivor.type(manual("operations.md", "Recovery outside Kubernetes", 1));
+        survivor.type(manual("recovery.md", "Recovery outside Kubernetes", 1));
         eventually(survivor, CHECK, "3 nodes; 1 more may fail");
         survivor.type("gm kv get early --server 10.0.0.1:7700", "alone");
 
