@@ -30,7 +30,8 @@ class ReferenceTest {
         page.table("field", "type", "meaning");
         for (CrdYaml.Place place : resource.places()) {
             JsonNode schema = place.schema();
-            if (!place.path().isEmpty() && schema.has("description")) {
+            // the fields of an affinity are Kubernetes' own
+            if (!place.path().isEmpty() && !place.path().contains(".affinity.") && schema.has("description")) {
                 page.row("`" + place.path().substring(1) + "`", type(schema), meaning(schema));
             }
         }
