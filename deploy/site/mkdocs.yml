@@ -49,6 +49,7 @@ nav:
           - docs/python.md
           - docs/go.md
       - Kubernetes:
+          - docs/charts.md
           - docs/pods.md
           - docs/services.md
           - docs/pod-does-not-join.md

@@ -22,6 +22,10 @@ record PodAnnotation(String name, String value, String meaning) {
                             + " `kubectl.kubernetes.io/default-container`, or else the first."),
             new PodAnnotation(
                     "port", "`\"8080\"`", "The application's port. Default: the first port that its container names."),
+            new PodAnnotation(
+                    "host-ports",
+                    "`\"7217,7218\"`",
+                    "The sidecar's ports [on the host's network](../pods.md#the-hosts-network-and-kube-system)."),
             new PodAnnotation("metadata", "`k=v,k=v`", "Metadata that others can read."),
             new PodAnnotation(
                     "readiness",
@@ -47,7 +51,18 @@ record PodAnnotation(String name, String value, String meaning) {
                     "run",
                     "`while-leader`",
                     "The container's command [runs only while the pod leads](../pods.md#run-only-on-the-leader). The"
-                            + " annotations for stops and checks require it."),
+                            + " annotations for the command, trials, stops and checks require it."),
+            new PodAnnotation(
+                    "command",
+                    "a list in JSON",
+                    "The image's [`ENTRYPOINT`](../charts.md#set-the-values), for a container without `command`."),
+            new PodAnnotation(
+                    "trial",
+                    "`\"true\"` or `\"false\"`",
+                    "Whether a new revision must pass a [trial](../charts.md#the-trial) as the leader."),
+            new PodAnnotation(
+                    "trial-time", "a duration", "How long its command must run and be ready. Default: `10s`."),
+            new PodAnnotation("trial-limit", "a duration", "How long it may lead until it has done so."),
             new PodAnnotation(
                     "stop-time",
                     "a duration",
