@@ -184,20 +184,18 @@ record TrialDecision(List<Contender> pods, boolean preempts, Instant now) {
 
     private Optional<Step> fail(Contender tried, String why) {
         PodInfo pod = tried.pod;
-        return Optional.of(
-                enter(
-                        tried,
-                        TrialState.of(Phase.FAILED),
-                        Optional.of(
-                                new Report(
-                                        EventWriter.Type.WARNING,
-                                        "TrialFailed",
-                                        pod.name() + " has failed its trial: " + why + ". The roll-out stops"
-                                                + (hasEstablished() ? ", and the previous revision leads again" : "")
-                                                + ". See kubectl logs -n " + pod.namespace() + " " + pod.name() + " -c "
-                                                + pod.memberContainers().getFirst()
-                                                + (tried.restarts() > 0 ? " --previous" : "")
-                                                + ". To try again, or to let a StatefulSet go on with another revision, delete the pod"))));
+        return Optional.of(enter(
+                tried,
+                TrialState.of(Phase.FAILED),
+                Optional.of(new Report(
+                        EventWriter.Type.WARNING,
+                        "TrialFailed",
+                        pod.name() + " has failed its trial: " + why + ". The roll-out stops"
+                                + (hasEstablished() ? ", and the previous revision leads again" : "")
+                                + ". See kubectl logs -n " + pod.namespace() + " " + pod.name() + " -c "
+                                + pod.memberContainers().getFirst()
+                                + (tried.restarts() > 0 ? " --previous" : "")
+                                + ". Delete the pod to try again, or to let a StatefulSet go on"))));
     }
 
     private boolean hasEstablished() {

@@ -7,11 +7,14 @@ import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.DeclaredProbe.Kind;
 import io.groupmembership.sidecar.rules.PodProbes;
+import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,8 @@ class PodProbesTest {
         settings.probes = List.of(probe(Kind.STARTUP, 0, 6), probe(Kind.LIVENESS, 0, 3), probe(Kind.READINESS, 5, 2));
         settings.trial = Optional.of(Duration.ofSeconds(10));
         settings.whileLeader = Optional.of(new WhileLeader.Options(Duration.ofSeconds(2), false, false, Duration.ZERO));
+        settings.stop =
+                new StopMethod(StopMethod.USUAL.signal(), false, Duration.ofSeconds(30), Optional.empty(), false);
         board = settings.board(clock);
         StatusBoardAccess.member(board, 17, 3, "b");
         StatusBoardAccess.confirmed(
@@ -126,6 +131,23 @@ class PodProbesTest {
         assertThat(isReady()).isTrue();
         asked(Kind.READINESS, FAILS);
         assertThat(isReady()).isFalse();
+    }
+
+    @Test
+    void aCommandThatWasReadyGetsItsGraceTimeAlthoughItIsNoLongerProbed() {
+        leads(4, true);
+        after(5);
+        asked(Kind.LIVENESS, PASSES);
+        asked(Kind.READINESS, PASSES);
+        Readers.Reader launcher = board.apply(agent -> agent.readers().open("launcher", OptionalLong.empty()));
+        assertThat(board.apply(_ -> launcher.news(true)).orElseThrow().self().leads())
+                .isTrue();
+
+        StatusBoardAccess.drained(board, 17);
+        assertThat(due()).isEmpty();
+
+        assertThat(board.apply(_ -> launcher.news(true)).orElseThrow().graceEndsNanos())
+                .hasValue(clock.nanos() + Duration.ofSeconds(30).toNanos());
     }
 
     @Test

@@ -16,6 +16,9 @@ public final class ApplicationState {
 
     private final AgentState agent;
     private final Settings settings;
+    /** As {@link #passes} was when the member last led. That ends with the lead, and the stop comes afterwards. */
+    private boolean passedAsLeader;
+
     private boolean passesCheck;
     private boolean passesProbes;
     private boolean passes;
@@ -133,7 +136,7 @@ public final class ApplicationState {
 
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
     Duration grace() {
-        return settings.role() == Role.STANDS_BY && !passes
+        return settings.role() == Role.STANDS_BY && !passedAsLeader
                 ? Duration.ZERO
                 : settings.stop().grace();
     }
@@ -193,6 +196,7 @@ public final class ApplicationState {
 
     private void checked(String why) {
         boolean isPassing = passesCheck && passesProbes;
+        passedAsLeader = term() == 0 ? passedAsLeader : isPassing;
         if (passes != isPassing) {
             passes = isPassing;
             agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);

@@ -99,7 +99,7 @@ class ChartsIT {
                 "-C",
                 directory.toString(),
                 "HOME=" + directory,
-                "HELM_PLUGINS=" + directory.resolve("plugins"),
+                "XDG_DATA_HOME=" + directory,
                 "KUBECONFIG=" + directory.resolve("bin/kubeconfig"),
                 "PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH"),
                 "bash",

@@ -163,7 +163,7 @@ class WorkloadsIT {
 
         namespace.apply(annotated(workload("StatefulSet", "set", 2, "exec sleep 900", READY), "trial-limit: 8s"));
 
-        namespace.awaitEvent("set", "TrialFailed: set-1 .* trial-limit of 8s");
+        namespace.awaitEvent("set", "TrialFailed: set-1 .*trial-limit of 8s");
         namespace.await("the old pod serves again", () -> serving("set").equals("set-0"));
         namespace.apply(workload("StatefulSet", "set", 2, "true; " + SERVES, READY));
         namespace.kubectl("delete", "pod", "set-1");
