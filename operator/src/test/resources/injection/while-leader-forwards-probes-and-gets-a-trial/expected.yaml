@@ -18,7 +18,7 @@
   path: /metadata/annotations/groupmembership.io~1containers
 - op: add
   path: /metadata/annotations/groupmembership.io~1trial-limit
-  value: 130s
+  value: 160s
 - op: add
   path: /metadata/ownerReferences
   value:

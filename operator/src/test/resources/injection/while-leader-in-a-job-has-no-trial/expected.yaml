@@ -45,6 +45,8 @@
   value:
     name: GM_WHILE_LEADER
     value: "true"
+- op: remove
+  path: /spec/initContainers/0/startupProbe
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:

@@ -257,10 +257,14 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
 
     /** How long the probes allow a good start to take. */
     Duration startTime() {
+        return longest(true).plus(longest(false));
+    }
+
+    private Duration longest(boolean ofStartup) {
         return Duration.ofSeconds(declared.stream()
-                .mapToLong(probe -> probe.delay()
-                        + (long) probe.period()
-                                * (probe.kind().equals("startup") ? probe.failures() : probe.successes()))
+                .filter(probe -> probe.kind().equals("startup") == ofStartup)
+                .mapToLong(probe ->
+                        probe.delay() + (long) probe.period() * (ofStartup ? probe.failures() : probe.successes()))
                 .max()
                 .orElse(0));
     }

@@ -138,7 +138,10 @@ public sealed interface InjectionDecision {
                 template.imagePullSecrets(),
                 SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
-                !IstioProxy.isAddedTo(pod, namespace),
+                !IstioProxy.isAddedTo(pod, namespace)
+                        && options.whileLeader()
+                                .filter(run -> run.startsOnlyLaunchers(pod))
+                                .isEmpty(),
                 options.readiness().orElse(template.readinessOrDefault()),
                 ports,
                 nodesAlias(pod, key, known),

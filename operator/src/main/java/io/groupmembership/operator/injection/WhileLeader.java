@@ -93,6 +93,15 @@ public record WhileLeader(
         }
     }
 
+    /** Launchers wait for the sidecar themselves, and sooner than the kubelet would. */
+    boolean startsOnlyLaunchers(Pod pod) {
+        return probes.declared().isEmpty()
+                && MemberPod.initContainers(pod).isEmpty()
+                && MemberPod.containers(pod).stream()
+                        .allMatch(container ->
+                                containers.contains(container.getName()) && container.getLifecycle() == null);
+    }
+
     /** What may surprise the owner of an injected pod. */
     public static List<String> warnings(Pod pod) {
         return MemberPod.runsWhileLeader(pod) ? warnings(pod, PodTrial.of(pod).isPresent()) : List.of();

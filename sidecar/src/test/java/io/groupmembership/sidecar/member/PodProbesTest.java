@@ -119,6 +119,8 @@ class PodProbesTest {
         after(1);
         assertThat(due()).contains(Kind.STARTUP);
         asked(Kind.LIVENESS, PASSES);
+        assertThat(due()).contains(Kind.LIVENESS);
+        asked(Kind.LIVENESS, PASSES);
         assertThat(due()).isEmpty();
         after(4);
         assertThat(due()).contains(Kind.READINESS);
@@ -164,6 +166,10 @@ class PodProbesTest {
         assertThat(isPassed()).isFalse();
 
         after(1);
+        assertThat(isPassed()).as("the liveness probe has not run").isFalse();
+        asked(Kind.LIVENESS, FAILS);
+        assertThat(isPassed()).isFalse();
+        asked(Kind.LIVENESS, PASSES);
 
         assertThat(isPassed()).isTrue();
         leads(5, false);

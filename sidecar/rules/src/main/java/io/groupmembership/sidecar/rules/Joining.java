@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class Joining implements Life.Stage {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
     private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
+    /** Between joins while a container runs, and the kubelet has not reported that yet. */
+    private static final Duration WHILE_REPORTED = Duration.ofMillis(200);
+
     private static final long MAX_JITTER_MILLIS = 250;
     private static final Duration PATIENCE_WITHOUT_AGENT = Duration.ofSeconds(30);
     private static final String OWN_ID = "If both should be members, start each with its own --id";
@@ -205,7 +208,8 @@ public final class Joining implements Life.Stage {
                 agent.goodbyes().joinWaits();
                 agent.remarks.sayAtTimes("waiting to join: " + later.why());
                 // the node has chosen this wait, so it must not grow, but agents must not retry all at once
-                retry(later.time().plusMillis(agent.parts.random().nextLong(MAX_JITTER_MILLIS)), later.why());
+                Duration usual = later.time().plusMillis(agent.parts.random().nextLong(MAX_JITTER_MILLIS));
+                retry(agent.readers().hasNewLauncher() ? WHILE_REPORTED : usual, later.why());
             }
             case JoinDecision.AskAnother other -> {
                 return askAnother(node + ": " + other.why(), other.time());

@@ -89,8 +89,7 @@ public final class PodProbes {
         List<DeclaredProbe> awaited = probes.stream()
                 .filter(probe -> token != 0 && probe.target().isPresent() && !tally(probe).hasSucceeded)
                 .filter(probe -> probe.kind() == DeclaredProbe.Kind.STARTUP
-                        || (probe.kind() == DeclaredProbe.Kind.READINESS
-                                && pendingStartup(probe.container()).isEmpty()))
+                        || pendingStartup(probe.container()).isEmpty())
                 .filter(this::isPastDelay)
                 .toList();
         if (awaited.isEmpty() || !agent.agenda.hasReached(pauseEndsNanos)) {
@@ -127,6 +126,14 @@ public final class PodProbes {
         return isStartup && agent.agenda.since(startedNanos).toSeconds() < allowedSeconds
                 ? Verdict.PASS
                 : new Verdict(failure);
+    }
+
+    /** Whether the last result of each liveness probe in this run was a pass. */
+    boolean areLive() {
+        return probes.stream()
+                .filter(probe -> probe.kind() == DeclaredProbe.Kind.LIVENESS)
+                .map(this::tally)
+                .allMatch(tally -> tally.passes && tally.against == 0);
     }
 
     private void follow() {

@@ -17,6 +17,8 @@ public final class Readers {
     /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
     static final Duration ASK_AGAIN = Duration.ofSeconds(1);
 
+    private static final Duration NEW = Duration.ofSeconds(3);
+
     /**
      * What a reader is told.
      *
@@ -80,6 +82,14 @@ public final class Readers {
     void applicationEnded(String name) {
         close(name);
         agent.candidacy().applicationEnded(connected.keySet());
+    }
+
+    /** Whether the container of a command that runs only on the leader has just started. */
+    boolean hasNewLauncher() {
+        return agent.settings.whileLeader().isPresent()
+                && connected.values().stream()
+                        .flatMapToLong(reader -> reader.startedNanos.stream())
+                        .anyMatch(started -> agent.agenda.since(started).compareTo(NEW) < 0);
     }
 
     Candidacy.Goodbye goodbye(boolean applicationEnded) {

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.lease.Candidacy;
 
 /**
  * Whether a pod's release is known to work, so that Kubernetes may count the pod as ready. It is, once the pod has led
- * and been ready for the trial's time without a break, or once the operator says that another pod of the release has.
+ * and been ready for the trial's time without a break, and its liveness probes pass, or once the operator says that another pod of the release has.
  */
 public final class Trial {
     private final AgentState agent;
@@ -37,6 +37,7 @@ public final class Trial {
             sinceNanos = agent.agenda.now();
         }
         passed = token != 0
+                && agent.probes().areLive()
                 && agent.agenda.hasReached(
                         sinceNanos + agent.settings.trial().orElseThrow().toNanos());
         return passed;
