@@ -45,6 +45,11 @@
   value:
     name: GM_WHILE_LEADER
     value: "true"
+- op: add
+  path: /spec/initContainers/0/env/15
+  value:
+    name: GM_LAUNCHERS
+    value: "1"
 - op: remove
   path: /spec/initContainers/0/startupProbe
 - op: add

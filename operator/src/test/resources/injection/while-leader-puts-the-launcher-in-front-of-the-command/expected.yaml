@@ -54,6 +54,11 @@
     name: GM_WHILE_LEADER
     value: "true"
 - op: add
+  path: /spec/initContainers/0/env/15
+  value:
+    name: GM_LAUNCHERS
+    value: "1"
+- op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
     mountPath: /.groupmembership

@@ -81,10 +81,15 @@
 - op: add
   path: /spec/initContainers/0/env/15
   value:
+    name: GM_LAUNCHERS
+    value: "1"
+- op: add
+  path: /spec/initContainers/0/env/16
+  value:
     name: GM_FORWARD_PROBES
     value: "[{\"container\":\"app\",\"kind\":\"startup\",\"delay\":0,\"period\":10,\"timeout\":20,\"successes\":1,\"failures\":3},{\"container\":\"app\",\"kind\":\"readiness\",\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3}]"
 - op: add
-  path: /spec/initContainers/0/env/16
+  path: /spec/initContainers/0/env/17
   value:
     name: GM_FORWARD_PORT
     value: "7119"

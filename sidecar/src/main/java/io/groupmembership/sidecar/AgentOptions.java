@@ -76,6 +76,11 @@ record AgentOptions(
     }
 
     @Override
+    public int launchers() {
+        return pod.launchers();
+    }
+
+    @Override
     public List<DeclaredProbe> probes() {
         return pod.probes();
     }

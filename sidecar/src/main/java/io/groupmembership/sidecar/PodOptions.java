@@ -17,8 +17,9 @@ import java.util.Optional;
  *
  * @param forwardAt where to serve the probes; empty if there are none
  */
-record PodOptions(List<DeclaredProbe> probes, Optional<HostPort> forwardAt, Optional<TrialOptions> trial) {
-    static final PodOptions NONE = new PodOptions(List.of(), Optional.empty(), Optional.empty());
+record PodOptions(
+        int launchers, List<DeclaredProbe> probes, Optional<HostPort> forwardAt, Optional<TrialOptions> trial) {
+    static final PodOptions NONE = new PodOptions(0, List.of(), Optional.empty(), Optional.empty());
 
     /** @param file the kubelet writes the operator's verdict into it */
     record TrialOptions(Duration time, Path file) {
@@ -36,8 +37,11 @@ record PodOptions(List<DeclaredProbe> probes, Optional<HostPort> forwardAt, Opti
         List<DeclaredProbe> probes = List.of();
         Optional<HostPort> forwardAt = Optional.empty();
         Optional<TrialOptions> trial = Optional.empty();
-        String variable = "GM_FORWARD_PROBES";
+        int launchers;
+        String variable = "GM_LAUNCHERS";
         try {
+            launchers = Integer.parseInt(environment.getOrDefault(variable, "0"));
+            variable = "GM_FORWARD_PROBES";
             if (environment.containsKey(variable)) {
                 String ip = environment.getOrDefault("GM_POD_IP", "");
                 String host = ip.contains(":") ? "[" + ip + "]" : ip;
@@ -54,6 +58,6 @@ record PodOptions(List<DeclaredProbe> probes, Optional<HostPort> forwardAt, Opti
         } catch (IOException | IllegalArgumentException e) {
             throw new UsageException(variable + ": " + OptionsReader.printable(String.valueOf(e.getMessage())));
         }
-        return new PodOptions(probes, forwardAt, trial);
+        return new PodOptions(launchers, probes, forwardAt, trial);
     }
 }

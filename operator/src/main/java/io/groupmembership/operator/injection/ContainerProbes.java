@@ -162,6 +162,9 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
         if (number.isEmpty()) {
             problems.accept("names the port " + Refusal.quoted(text) + ", which the container does not declare");
         }
+        if (number.equals(Optional.of(MemberPod.FORWARD_PORT))) {
+            problems.accept("must not use port " + MemberPod.FORWARD_PORT + ", which the sidecar needs");
+        }
         return number.orElse(null);
     }
 
@@ -253,6 +256,11 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
             settings.put("GM_FORWARD_PORT", Integer.toString(MemberPod.FORWARD_PORT));
         }
         return settings;
+    }
+
+    Duration longestDelay() {
+        return Duration.ofSeconds(
+                declared.stream().mapToInt(Declared::delay).max().orElse(0));
     }
 
     /** How long the probes allow a good start to take. */

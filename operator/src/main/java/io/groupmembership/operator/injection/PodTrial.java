@@ -45,20 +45,23 @@ public record PodTrial(Duration time, Duration limit) {
 
     /**
      * @param isUsual whether the pod has a trial unless its annotation says otherwise
+     * @param delay before its last probe begins
      * @param startTime what the pod allows for a good start
      */
-    static Optional<PodTrial> read(Pod pod, boolean isUsual, Duration startTime) throws RefusedException {
+    static Optional<PodTrial> read(Pod pod, boolean isUsual, Duration delay, Duration startTime)
+            throws RefusedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
         MemberOptions.checkWord(annotations, SWITCH_ANNOTATION, List.of("true", "false"));
         Duration time = DurationAnnotation.read(annotations, TIME_ANNOTATION).orElse(USUAL_TIME);
         Duration limit = DurationAnnotation.read(annotations, LIMIT_ANNOTATION)
                 .orElse(startTime.plus(time).plus(SPARE));
-        if (limit.compareTo(time.plus(LEAST_SPARE)) < 0) {
+        Duration least = delay.plus(time).plus(LEAST_SPARE);
+        if (limit.compareTo(least) < 0) {
             throw new RefusedException(
                     Reason.INVALID_ANNOTATION,
                     "annotation " + LIMIT_ANNOTATION + " must be at least "
-                            + DurationAnnotation.text(time.plus(LEAST_SPARE))
-                            + ": it includes the time that the command must work");
+                            + DurationAnnotation.text(least)
+                            + ": it includes the delays of the probes, and the time that the command must work");
         }
         boolean isOn = annotations.containsKey(SWITCH_ANNOTATION)
                 ? annotations.get(SWITCH_ANNOTATION).equals("true")

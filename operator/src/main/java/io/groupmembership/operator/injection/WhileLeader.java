@@ -57,6 +57,7 @@ public record WhileLeader(
         WhileLeaderRules.check(pod, !probes.declared().isEmpty(), problems);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         settings.put(MemberPod.WHILE_LEADER_VARIABLE, "true");
+        settings.put("GM_LAUNCHERS", Integer.toString(MemberPod.members(pod).size()));
         Optional<Duration> stopTime = DurationAnnotation.read(annotations, STOP_TIME_ANNOTATION);
         stopTime.ifPresent(time -> settings.put("GM_STOP_TIME", DurationAnnotation.text(time)));
         settings.putAll(StopAnnotations.settings(pod));
@@ -65,8 +66,11 @@ public record WhileLeader(
         settings.putAll(probes.settings());
         // earlier releases refused these pods, so no pod changes its behaviour by an upgrade
         boolean isTrialUsual = !probes.declared().isEmpty() || !entryPoint.isEmpty();
-        Optional<PodTrial> trial =
-                PodTrial.read(pod, isTrialUsual, probes.startTime().plus(CheckAnnotations.startTime(annotations)));
+        Optional<PodTrial> trial = PodTrial.read(
+                pod,
+                isTrialUsual,
+                probes.longestDelay(),
+                probes.startTime().plus(CheckAnnotations.startTime(annotations)));
         if (trial.isPresent()) {
             settings.putAll(trial.get().settings());
             StopAnnotations.podGrace(pod)

@@ -6,6 +6,8 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.DeclaredProbe.Kind;
+import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.Life;
 import io.groupmembership.sidecar.rules.PodProbes;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.StopMethod;
@@ -82,6 +84,23 @@ class PodProbesTest {
 
     private boolean isPassed() {
         return board.apply(agent -> agent.trial().isPassed());
+    }
+
+    @Test
+    void theSidecarJoinsOnlyOnceAllLaunchersHaveStarted() {
+        TestSettings settings = new TestSettings();
+        settings.isPod = true;
+        settings.launchers = 2;
+        settings.board(clock).tell(agent -> {
+            agent.life().begin(new Life.Links() {});
+            ((Errand.ChooseAddress) agent.life().next().orElseThrow()).joining().chose(StatusBoardAccess.ADDRESSES);
+            Readers.Reader _ = agent.readers().open("first", OptionalLong.of(clock.nanos()));
+            assertThat(agent.life().next()).isEmpty();
+
+            Readers.Reader _ = agent.readers().open("second", OptionalLong.of(clock.nanos()));
+
+            assertThat(agent.life().next()).containsInstanceOf(Errand.Join.class);
+        });
     }
 
     @Test

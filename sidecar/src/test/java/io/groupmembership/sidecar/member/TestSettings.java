@@ -21,6 +21,7 @@ public final class TestSettings implements Settings {
     public volatile HeartbeatMode heartbeat = HeartbeatMode.UDP;
     public volatile boolean isPod;
     public volatile int nodeCount = 1;
+    public volatile int launchers;
     public volatile boolean waitsWhenReplaced;
     public volatile boolean hasCommand;
     public volatile boolean movesFailing;
@@ -124,6 +125,11 @@ public final class TestSettings implements Settings {
     @Override
     public Optional<Health.Timing> check() {
         return Optional.empty();
+    }
+
+    @Override
+    public int launchers() {
+        return launchers;
     }
 
     @Override

@@ -110,6 +110,11 @@ public final class Joining implements Life.Stage {
         if (!announced && !chosen) {
             return Optional.of(new Errand.ChooseAddress(this, remoteNodes));
         }
+        // a launcher that starts while the join is under way could not have its incarnation, and would wait for a whole
+        // lease
+        if (!repeats && known == Known.NOTHING && !agent.readers().hasAllLaunchers()) {
+            return Optional.empty();
+        }
         chosen = false;
         // a later time lets more runs of a pod's application use the incarnation
         if (agent.settings.isPod() && (known == Known.NOTHING || known == Known.REFUSED)) {

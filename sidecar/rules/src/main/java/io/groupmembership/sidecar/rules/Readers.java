@@ -61,6 +61,9 @@ public final class Readers {
         Reader reader = new Reader(name, startedNanos);
         if (!name.equals(Promises.UNNAMED)) {
             end(connected.put(name, reader));
+            if (agent.settings.launchers() > 0) {
+                agent.agenda.changed();
+            }
         }
         return reader;
     }
@@ -84,9 +87,13 @@ public final class Readers {
         agent.candidacy().applicationEnded(connected.keySet());
     }
 
+    boolean hasAllLaunchers() {
+        return connected.size() >= agent.settings.launchers();
+    }
+
     /** Whether the container of a command that runs only on the leader has just started. */
     boolean hasNewLauncher() {
-        return agent.settings.whileLeader().isPresent()
+        return agent.settings.launchers() > 0
                 && connected.values().stream()
                         .flatMapToLong(reader -> reader.startedNanos.stream())
                         .anyMatch(started -> agent.agenda.since(started).compareTo(NEW) < 0);

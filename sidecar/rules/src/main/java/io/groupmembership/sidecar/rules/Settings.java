@@ -58,6 +58,11 @@ public interface Settings {
         return List.of();
     }
 
+    /** How many containers of the pod have a launcher; 0 if that is unknown. */
+    default int launchers() {
+        return 0;
+    }
+
     /** How long a pod's command must work before its release counts as good. */
     default Optional<Duration> trial() {
         return Optional.empty();

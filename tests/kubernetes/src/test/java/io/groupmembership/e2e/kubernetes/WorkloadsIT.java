@@ -187,6 +187,20 @@ class WorkloadsIT {
                 .noneMatch(event -> event.contains("TrialFailed"));
     }
 
+    @Test
+    void aReleaseThatFailsOnlyItsLivenessProbeIsStoppedAlsoAtACpuLimit() {
+        String live =
+                "livenessProbe: {tcpSocket: {port: 8080}, periodSeconds: 5}, resources: {limits: {cpu: 200m, memory: 64Mi}}";
+        rollOut("deployment/live", workload("Deployment", "live", 2, SERVES, live));
+
+        namespace.apply(workload("Deployment", "live", 2, "exec sleep 900", live));
+
+        namespace.awaitEvent("live", "TrialFailed: .* exited with code 143 .* the previous revision leads again");
+        assertThat(namespace.events().filter(event -> event.startsWith("live ")))
+                .as("no pod had to join twice")
+                .noneMatch(event -> event.contains(" Replaced: "));
+    }
+
     /** The test's network enforces no policies, so the packets are dropped by hand. */
     @Test
     void thePolicyThatBlocksHeartbeatsIsNamedWithItsRemedy(@TempDir Path directory) throws IOException {
