@@ -61,10 +61,15 @@ final class Checks {
         return removed.contains(incarnation);
     }
 
-    /** A successor that has died while it waited for one long lease is admitted, and then has one of its own. */
-    private boolean isInItsFirstLongLease(Client client) {
+    /**
+     * A successor that has died while it waited for one long lease is admitted. Its own lease, and a third one if its monitor
+     * changes, last longer than a schedule.
+     */
+    private boolean isDeadSuccessor(Member member) {
+        UUID instance = member.spec().instance().orElseThrow();
         return simulation.plan.outlasts()
-                && simulation.world.now() - admittedNanos.getOrDefault(client.instance, 0L) < OutlastFaults.TRIAL_NANOS;
+                && admittedNanos.getOrDefault(instance, 0L) > Simulation.FAULTS_NANOS
+                && simulation.clients().stream().noneMatch(client -> client.alive && instance.equals(client.instance));
     }
 
     /** Who was removed as crashed. */
@@ -252,6 +257,12 @@ final class Checks {
     private void everybodyServed(Node judge) {
         Map<Name, Boolean> served = new HashMap<>();
         for (Client client : simulation.clients()) {
+            if (judge.state
+                    .member(client.group, client.memberId)
+                    .filter(this::isDeadSuccessor)
+                    .isPresent()) {
+                continue;
+            }
             boolean in = judge.state
                     .member(client.group, client.memberId)
                     .filter(member -> member.spec().instance().orElseThrow().equals(client.instance))
@@ -268,7 +279,7 @@ final class Checks {
                                         || !client.hasLease()
                                         || simulation.plan.ending().lasts()),
                         Boolean::logicalOr);
-            } else if (in && (!client.alive || client.left) && !isInItsFirstLongLease(client)) {
+            } else if (in && (!client.alive || client.left)) {
                 throw new Violation("completeness: " + client.name() + " is gone, and still in");
             }
         }

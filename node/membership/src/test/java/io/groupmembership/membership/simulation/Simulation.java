@@ -34,7 +34,7 @@ final class Simulation {
     /** Each agent of a pod has a place of its own. */
     private static final int ROOM_FOR_PODS = 12;
 
-    private static final long FAULTS_NANOS = Plan.FAULTS_MILLIS * World.MILLI;
+    static final long FAULTS_NANOS = Plan.FAULTS_MILLIS * World.MILLI;
     private static final long SETTLED_NANOS = 30 * World.SECOND;
     private static final long CALM_NANOS = 32 * World.SECOND;
     private static final long QUIET_NANOS = 60 * World.SECOND;
