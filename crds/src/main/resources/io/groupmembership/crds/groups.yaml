@@ -134,12 +134,6 @@ spec:
                       description: How many unanswered heartbeats in a row remove a member, 2 to 10.
                       minimum: 2
                       maximum: 10
-                outlastSeconds:
-                  type: integer
-                  format: int32
-                  description: How long work goes on while all nodes are down, 10 to 210. The price is that a lost machine is replaced only after about 1.5 times as long.
-                  minimum: 10
-                  maximum: 210
                 maxMembers:
                   type: integer
                   format: int32
@@ -172,6 +166,12 @@ spec:
                 preempt:
                   type: boolean
                   description: Whether a member with a higher priority takes the lead back, after 30 seconds. Defaults to false.
+                outlastSeconds:
+                  type: integer
+                  format: int32
+                  description: How long work goes on while all nodes are down, 10 to 210. The price is that a lost machine is replaced only after about 1.5 times as long.
+                  minimum: 10
+                  maximum: 210
             status:
               type: object
               description: The observed state. It may be a second old or more. For the current view, ask a node.

@@ -7,6 +7,7 @@ import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
@@ -39,6 +40,9 @@ public final class DeclareDeadCommand implements Callable<Integer> {
 
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
 
     @Parameters(index = "0", paramLabel = "GROUP")
     private String group = "";
@@ -77,6 +81,10 @@ public final class DeclareDeadCommand implements Callable<Integer> {
                 true);
         byte[] answer = named.ask(Request.write("POST", path + "/evidence", Json.write(evidence)))
                 .body();
+        if (output.isJson()) {
+            invocation.out().println(Json.indent(answer));
+            return ExitCode.OK;
+        }
         boolean removed = Json.read(answer, EvidenceResponse.class).removed() > 0;
         invocation
                 .out()

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,23 @@ class InjectionDecisionTest {
         if (decide(one, one.pod()) instanceof Refuse(Refusal refusal)) {
             assertThat(refusal.message()).hasSizeLessThan(850).doesNotContain("\n");
         }
+    }
+
+    @Test
+    void kubeSystemCanBeAllowed() throws IOException {
+        InjectionCase one = InjectionCase.named("untouched-kube-system");
+        ClusterDirectory.Reading.Known known = new ClusterDirectory.Reading.Known(
+                one.namespace(),
+                InjectionCase.named("the-only-cluster-that-allows-the-namespace-needs-no-annotation")
+                        .clusters(),
+                one.known().groups(),
+                one.known().addresses());
+
+        assertThat(InjectionDecision.of(one.pod(), known, Set.of(), new InjectionSettings("sidecar", true)))
+                .isInstanceOfSatisfying(
+                        Inject.class,
+                        inject -> assertThat(inject.plan().warnings())
+                                .anyMatch(warning -> warning.contains("such as DNS")));
     }
 
     @Test

@@ -29,7 +29,8 @@ public record KubeletProbe(DeclaredProbe.Target target) implements Probe {
 
     @Override
     public void run(Duration limit) throws IOException, InterruptedException {
-        URI url = target.url();
+        URI first = URI.create(target.url());
+        URI url = first;
         if (url.getScheme().equals("tcp")) {
             Probe.tcp(place(url)).run(limit);
             return;
@@ -49,7 +50,7 @@ public record KubeletProbe(DeclaredProbe.Target target) implements Probe {
             url = location.get().toString().startsWith("?")
                     ? url.resolve(url.getRawPath() + location.get())
                     : url.resolve(location.get());
-            if (!target.url().getHost().equals(url.getHost())) {
+            if (!first.getHost().equals(url.getHost())) {
                 return;
             }
         }

@@ -41,7 +41,8 @@ public final class ProbeJson {
             // a request is written in ISO 8859-1, and the kubelet sends UTF-8
             String headers = new String(
                     fields.text("headers").orElse("").getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-            target = Optional.of(new DeclaredProbe.Target(url, headers.lines().toList()));
+            target = Optional.of(
+                    new DeclaredProbe.Target(url.toString(), headers.lines().toList()));
         }
         return new DeclaredProbe(
                 fields.text("container").orElseThrow(),

@@ -46,7 +46,7 @@ class KubeletProbeTest {
     }
 
     private String failure(String path, String... headers) throws InterruptedException {
-        URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
+        String url = "http://127.0.0.1:" + server.getAddress().getPort() + path;
         return new KubeletProbe(new DeclaredProbe.Target(url, List.of(headers)))
                 .failure(Duration.ofSeconds(30))
                 .orElse("none");

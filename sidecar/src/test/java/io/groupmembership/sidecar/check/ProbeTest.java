@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,8 +110,7 @@ class ProbeTest {
         HostPort place = serve(server);
 
         run(new Target.Http(true, place, "/200", NAME, ca), LONG);
-        new KubeletProbe(new DeclaredProbe.Target(
-                        URI.create("https://" + place + "/200"), List.of("Host: " + NAME.orElseThrow())))
+        new KubeletProbe(new DeclaredProbe.Target("https://" + place + "/200", List.of("Host: " + NAME.orElseThrow())))
                 .run(LONG);
         assertThatThrownBy(() -> run(new Target.Http(true, place, "/200", Optional.of("other.example"), ca), LONG))
                 .isInstanceOf(SSLHandshakeException.class);

@@ -12,7 +12,6 @@ import io.groupmembership.sidecar.rules.PodProbes;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +31,7 @@ class PodProbesTest {
         return new DeclaredProbe(
                 "app",
                 kind,
-                Optional.of(new DeclaredProbe.Target(URI.create("tcp://pod:80"), List.of())),
+                Optional.of(new DeclaredProbe.Target("tcp://pod:80", List.of())),
                 Duration.ofSeconds(delay),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(1),

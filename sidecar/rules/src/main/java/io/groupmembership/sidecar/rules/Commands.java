@@ -51,7 +51,6 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
 
     private Optional<CommandResult> result = Optional.empty();
     private OptionalInt exitCode = OptionalInt.empty();
-    private boolean hasStarted;
 
     Commands(AgentState agent) {
         this.agent = agent;
@@ -129,18 +128,9 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
         return agent.settings.hasCommand() && !failed && runs.stream().allMatch(Run::hasEnded);
     }
 
-    /** Before that, any reader is somebody else. */
-    final boolean hasStarted() {
-        return hasStarted;
-    }
-
     /** Whether nothing is left of the runs that depend on the lease. */
     final boolean haveStopped() {
         return !failed && (runs.isEmpty() || !agent.settings.hasDeadlines());
-    }
-
-    final void started() {
-        hasStarted = true;
     }
 
     Optional<CommandResult> result() {

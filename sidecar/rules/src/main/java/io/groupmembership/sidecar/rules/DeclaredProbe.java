@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.rules;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,5 +28,5 @@ public record DeclaredProbe(
      * @param url with the scheme http, https or tcp
      * @param headers complete lines
      */
-    public record Target(URI url, List<String> headers) {}
+    public record Target(String url, List<String> headers) {}
 }

@@ -101,7 +101,6 @@ public final class Run {
 
     public void started(Launcher parent) {
         launcher = parent;
-        agent.commands().started();
         line("started", " pid " + parent.pid());
     }
 

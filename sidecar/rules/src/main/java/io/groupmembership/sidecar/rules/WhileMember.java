@@ -23,7 +23,7 @@ final class WhileMember extends Commands {
     private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
     private long seenChange;
-
+    private boolean hasStarted;
     private boolean askedToEnd;
     private boolean fenceSignalled;
     private long fencedIncarnation;
@@ -42,7 +42,7 @@ final class WhileMember extends Commands {
             if (!runs.isEmpty()) {
                 react(runs.getFirst(), change);
             } else if (change.state() == MemberState.MEMBER) {
-
+                hasStarted = true;
                 return start(new Run(agent, "", change.incarnation(), agent.agenda.now() + FOREVER_NANOS), Map.of());
             }
         }
@@ -74,6 +74,12 @@ final class WhileMember extends Commands {
     }
 
     @Override
+    void notStarted(Run run, Optional<String> failure) {
+        super.notStarted(run, failure);
+        hasStarted = false;
+    }
+
+    @Override
     void ended(Run run, Run.End end) {
         record(run, end.exitCode());
         if (fencedIncarnation != 0) {
@@ -92,8 +98,9 @@ final class WhileMember extends Commands {
         }
     }
 
+    /** Before its start, any reader is somebody else. */
     @Override
     boolean haveEnded() {
-        return hasStarted() && super.haveEnded();
+        return hasStarted && super.haveEnded();
     }
 }
