@@ -200,7 +200,8 @@ class RightsApiTest {
                     // a join is decided when its body is read, and these requests have none
                     case MEMBER ->
                         path.matches(GROUP + "/(members(:batch)?|members/pod-1.*|removals/pod-1)")
-                                || (call.reads() && path.matches(GROUP + "(/policy|/shards|/silent|/prometheus)?"));
+                                || (call.reads()
+                                        && path.matches(GROUP + "(/policy|/shards|/silent|/drains|/prometheus)?"));
                     case ADMINISTRATOR -> true;
                 };
     }

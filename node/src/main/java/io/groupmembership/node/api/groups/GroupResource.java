@@ -203,7 +203,10 @@ public class GroupResource {
 
     @GET
     @Path("/drains")
-    @Operation(operationId = "getKeptDrains", summary = "The ids that join this group drained, until that is undone")
+    @Operation(
+            operationId = "getKeptDrains",
+            summary = "The ids that join this group drained, until that is undone",
+            description = "A drain with `keep` adds an id, whether or not such a member is in the group.")
     @APIResponse(
             responseCode = "200",
             description = "The first 1,000 of them",
