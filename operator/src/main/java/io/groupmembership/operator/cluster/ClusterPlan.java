@@ -272,7 +272,7 @@ final class ClusterPlan {
                     "the volumes of " + String.join(", ", gone) + " are lost, which is the majority of " + peers
                             + ": restore them, or recover from a remaining node: gm recover --kubernetes "
                             + seen.names().namespace() + "/" + seen.names().name()
-                            + " (docs/operations.md, Forced recovery)"));
+                            + " (docs/recovery.md, Forced recovery)"));
         }
         List<String> missing = seen.configuration().stream()
                 .filter(peer -> seen.nodes().stream().noneMatch(node -> node.isPeer(peer.peerId()) && node.takesPart()))

@@ -34,6 +34,10 @@ public final class LocalApi implements Closeable {
 
     static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
     static final Duration NODE_LIMIT = Duration.ofSeconds(10);
+
+    /** For a node that is not the last hope. A silent one must leave the application time to reach another. */
+    static final Duration SHARE_LIMIT = Duration.ofSeconds(3);
+
     static final Duration LONGEST_WATCH = Duration.ofHours(1);
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
     private static final int LONGEST_EVENT_ID = 20;
@@ -164,9 +168,10 @@ public final class LocalApi implements Closeable {
     /** Hands over the response of the first node that has a final one. If none has, the refusal gives their reason. */
     private void forward(NodeRequest request, HttpAnswer answer, Response response) throws IOException {
         Optional<String> reason = Optional.empty();
-        for (ServerUrl node : nodes.inTurn()) {
+        List<ServerUrl> turn = nodes.inTurn();
+        for (ServerUrl node : turn) {
             try (HttpCall call = nodes.call(node)) {
-                if (opens(call, request)) {
+                if (opens(call, request, node.equals(turn.getLast()) ? NODE_LIMIT : SHARE_LIMIT)) {
                     response.pass(call);
                     return;
                 }
@@ -210,9 +215,10 @@ public final class LocalApi implements Closeable {
     }
 
     /** Whether the node's response is final. Otherwise, try another node. */
-    private boolean opens(HttpCall call, NodeRequest request) {
+    private boolean opens(HttpCall call, NodeRequest request, Duration limit) {
         try {
-            call.send(request, CONNECT_LIMIT, NODE_LIMIT);
+            call.send(request, CONNECT_LIMIT, limit);
+            call.limitEachRead(NODE_LIMIT);
             if (call.status() < 500 && call.status() != 429) {
                 return true;
             }

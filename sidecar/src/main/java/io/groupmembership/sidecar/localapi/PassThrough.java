@@ -36,9 +36,6 @@ final class PassThrough {
     /** Cuts off a client that sends or reads too slowly, and a node that does not read. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
-    /** For a node that is not the last hope. A silent one must leave the application time to reach another. */
-    private static final Duration SHARE_LIMIT = Duration.ofSeconds(3);
-
     /** A browser sends one of the first three with each request of a page; a proxy adds one of the others. */
     private static final List<String> FOREIGN_HEADERS =
             List.of("Origin", "Referer", "Sec-Fetch-Site", "Forwarded", "X-Forwarded-For", "Via");
@@ -265,7 +262,11 @@ final class PassThrough {
             }
             boolean isLastHope = call.node().equals(turn.getLast()) || !(isRead || hasKey);
             try {
-                call.send(request, value, LocalApi.CONNECT_LIMIT, isLastHope ? LocalApi.NODE_LIMIT : SHARE_LIMIT);
+                call.send(
+                        request,
+                        value,
+                        LocalApi.CONNECT_LIMIT,
+                        isLastHope ? LocalApi.NODE_LIMIT : LocalApi.SHARE_LIMIT);
                 call.limitEachRead(LocalApi.NODE_LIMIT);
                 if (call.status() < 500) {
                     return call;

@@ -246,6 +246,20 @@ class PassThroughTest {
     }
 
     @Test
+    void aSilentNodeDoesNotUseUpTheTimeOfAClientThatReadsTheView() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, LOOPBACK)) {
+            HostPort place = new HostPort("127.0.0.1", silent.getLocalPort());
+            for (HostPort[] nodes : new HostPort[][] {{place, node.address()}, {node.address(), place}}) {
+                api = agent(true, nodes);
+                Socket client = begin(head("GET", "/v1/view"));
+                client.setSoTimeout((int) LocalApi.NODE_LIMIT.minusSeconds(1).toMillis());
+
+                assertThat(status(client)).isEqualTo("200");
+            }
+        }
+    }
+
+    @Test
     void aClientThatHasClosedItsSendingSideGetsItsAnswer() throws IOException {
         Socket socket = begin(head("GET", "/v1/kv/a"));
         socket.shutdownOutput();
