@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -32,7 +33,12 @@ var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 type agent string
 
 func findAgent(given string) (agent, error) {
-	text := cmp.Or(given, os.Getenv("GM_AGENT"), "http://127.0.0.1:7117")
+	given = cmp.Or(given, os.Getenv("GM_AGENT"))
+	// the agent at the default port would be another member's
+	if given == "" && os.Getenv("GM_NO_LISTEN") != "" {
+		return "", errors.New("this process's agent has no local API: start gm join with --listen")
+	}
+	text := cmp.Or(given, "http://127.0.0.1:7117")
 	if u, err := url.Parse(text); err == nil && u.Hostname() != "" && strings.TrimSuffix(text, "/") == "http://"+u.Host {
 		if port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16); err == nil && port > 0 {
 			return agent("http://" + u.Host), nil

@@ -25,7 +25,11 @@ class AgentError(OSError):
 
 class Agent:
     def __init__(self, url: str | None) -> None:
-        self.url = url or os.environ.get("GM_AGENT") or "http://127.0.0.1:7117"
+        url = url or os.environ.get("GM_AGENT")
+        # the agent at the default port would be another member's
+        if not url and "GM_NO_LISTEN" in os.environ:
+            raise ValueError("this process's agent has no local API: start gm join with --listen")
+        self.url = url or "http://127.0.0.1:7117"
         match = _URL.fullmatch(self.url)
         if not match or not 0 < int(match[2] or 80) < 65536:
             raise ValueError(f"the agent's URL must look like http://127.0.0.1:7117, not {self.url!r}")

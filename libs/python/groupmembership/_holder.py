@@ -1,5 +1,6 @@
 """Runs a function for each grant of the agent, and tells the agent when it has stopped."""
 
+import inspect
 import logging
 import sys
 import threading
@@ -50,6 +51,13 @@ class Term:
 
 
 Work = Callable[[Term], object]
+
+
+def check_work(work: object) -> None:
+    if not callable(work):
+        raise TypeError(f"work must be a function that takes a Term, not {work!r}")
+    if inspect.iscoroutinefunction(work):
+        raise TypeError("work must not be async: pass lambda term: asyncio.run(work(term))")
 
 
 @dataclass(frozen=True)

@@ -1,5 +1,5 @@
 from ._agent import LIMIT_SECONDS, AgentError
-from ._holder import Answer, Holder, Work
+from ._holder import Answer, Holder, Work, check_work
 
 _TOO_MANY_STREAMS = 429
 
@@ -16,8 +16,8 @@ class Lease(Holder):
     """
 
     def __init__(self, work: Work | None = None, *, agent: str | None = None) -> None:
-        if work is not None and not callable(work):
-            raise TypeError(f"work must be a function that takes a Term, not {work!r}")
+        if work is not None:
+            check_work(work)
         super().__init__("/v1/self", work, agent)
 
     def token(self) -> int | None:

@@ -2,7 +2,7 @@ import hashlib
 import threading
 
 from ._agent import LIMIT_SECONDS, LONG_LIMIT_SECONDS
-from ._holder import Answer, Holder, Work
+from ._holder import Answer, Holder, Work, check_work
 
 _MAX_SHARDS = 65_536
 
@@ -22,8 +22,7 @@ class Shards(Holder):
     """
 
     def __init__(self, work: Work, *, max_shards: int = _MAX_SHARDS, agent: str | None = None) -> None:
-        if not callable(work):
-            raise TypeError(f"work must be a function that takes a Term, not {work!r}")
+        check_work(work)
         if not isinstance(max_shards, int) or not 1 <= max_shards <= _MAX_SHARDS:
             raise ValueError(f"max_shards must be 1 to {_MAX_SHARDS}, not {max_shards!r}")
         self._max_shards = max_shards

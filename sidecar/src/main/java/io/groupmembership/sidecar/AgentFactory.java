@@ -176,7 +176,11 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
     private Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(Map.of(
                 "GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", options.namespace()));
-        options.listen().ifPresent(api -> environment.put("GM_AGENT", "http://" + api));
+        options.listen()
+                .ifPresentOrElse(
+                        api -> environment.put("GM_AGENT", "http://" + api),
+                        // otherwise a library would ask the default port, and take the lead of another member
+                        () -> environment.put("GM_NO_LISTEN", "true"));
         return environment;
     }
 

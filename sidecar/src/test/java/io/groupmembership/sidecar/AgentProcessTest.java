@@ -253,11 +253,14 @@ class AgentProcessTest extends AgentProcesses {
 
     @Test
     void theParentOfACommandReturnsItsExitCodeAndLeaves() throws Exception {
-        Process agent =
-                member("--", "sh", "-c", "echo child $GM_NAMESPACE $GM_GROUP $GM_MEMBER_ID $GM_INCARNATION; exit 42");
+        Process agent = member(
+                "--",
+                "sh",
+                "-c",
+                "echo child $GM_NAMESPACE $GM_GROUP $GM_MEMBER_ID $GM_INCARNATION $GM_NO_LISTEN; exit 42");
 
         assertThat(exitCode(agent)).isEqualTo(42);
-        assertThat(outText()).isEqualTo("child default payments a 17\n");
+        assertThat(outText()).isEqualTo("child default payments a 17 true\n");
         assertThat(said().lines())
                 .containsExactly(
                         "joining payments/a",

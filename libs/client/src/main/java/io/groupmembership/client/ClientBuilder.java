@@ -125,11 +125,13 @@ public final class ClientBuilder {
         Optional<URI> agent = value(Setting.AGENT).map(this::agentUrl);
         Optional<String> namespace = value(Setting.NAMESPACE);
         Optional<String> urls = value(Setting.SERVERS);
+        // if this process's agent has no local API, the one at the default port is another member's
+        Optional<URI> presumed = environment.containsKey("GM_NO_LISTEN") ? Optional.empty() : Optional.of(SIDECAR);
         if (urls.isPresent()) {
             Servers nodes = Servers.of(nodeUrls(urls.get()), http(), token());
             // a member leads whether or not its application listens, so a pod must find its sidecar
             boolean inPod = environment.containsKey("KUBERNETES_SERVICE_HOST");
-            Optional<URI> own = agent.or(() -> inPod ? Optional.of(SIDECAR) : Optional.empty());
+            Optional<URI> own = agent.or(() -> inPod ? presumed : Optional.empty());
             return new MembershipClient(nodes, own, Optional.of(namespace.orElse("default")), limit);
         }
         for (Setting setting : List.of(Setting.CA, Setting.CERTIFICATE, Setting.KEY, Setting.TOKEN_FILE)) {
@@ -137,8 +139,7 @@ public final class ClientBuilder {
                 throw invalid(setting, "requires servers: an agent uses its own credentials");
             }
         }
-        URI url = agent.orElse(SIDECAR);
-        return new MembershipClient(Servers.ofAgent(url), Optional.of(url), namespace, limit);
+        return new MembershipClient(Servers.ofAgent(agent.orElse(SIDECAR)), agent.or(() -> presumed), namespace, limit);
     }
 
     /** The environment describes one cluster. Its credentials must not go to servers that were set here. */

@@ -112,7 +112,7 @@ public final class MembershipClient {
         Servers.accepted(calls.send(Request.write("POST", path, body)));
     }
 
-    /** The agent of this process; empty outside a pod if servers are set, but no agent. */
+    /** The agent of this process; empty outside a pod if only servers are set, and if its agent has no {@code --listen}. */
     public Optional<URI> agent() {
         return agent;
     }
@@ -133,7 +133,8 @@ public final class MembershipClient {
     }
 
     private URI requiredAgent() {
-        return agent.orElseThrow(() -> new IllegalStateException("a lease needs an agent: set agent, or GM_AGENT"));
+        return agent.orElseThrow(() -> new IllegalStateException(
+                "a lease needs an agent: start gm join with --listen, or set agent or GM_AGENT"));
     }
 
     /**

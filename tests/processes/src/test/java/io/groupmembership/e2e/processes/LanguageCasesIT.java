@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The libraries for Java, Python and Go pass the same scenarios: faults, keys, the view and bad input. */
 @Tag("long")
@@ -280,6 +282,30 @@ class LanguageCasesIT extends Scenarios {
 
         assertThat(probe.exitStatus()).isNotZero();
         assertThat(probe.errors()).contains("must be 1 to 65536", "not 65537");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aProgramWhoseAgentDoesNotListenAsksNoOtherAgent(Language language) throws Exception {
+        List<String> environment = List.of("env", "-u", "GM_AGENT", "GM_NO_LISTEN=true");
+        ProbeProcess probe = probe(new Settings(language, Kind.LEAD, Manner.CLEAN, 1, environment), FreePorts.next());
+
+        assertThat(probe.exitStatus()).isNotZero();
+        assertThat(probe.errors()).contains("start gm join with --listen");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Lease", "Shards"})
+    void pythonRefusesAnAsyncFunction(String holder) {
+        String program = """
+                import sys; sys.path.insert(0, sys.argv[1]); import groupmembership
+                async def work(term): pass
+                groupmembership.%s(work, agent="http://127.0.0.1:%d")
+                """.formatted(holder, FreePorts.next());
+
+        assertThatThrownBy(
+                        () -> Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
+                .hasMessageContaining("work must not be async");
     }
 
     @ParameterizedTest
