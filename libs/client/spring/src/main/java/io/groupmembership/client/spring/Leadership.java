@@ -73,8 +73,9 @@ public final class Leadership implements SmartLifecycle {
     @Override
     public synchronized void start() {
         if (client.agent().isEmpty()) {
-            LOG.warn("this application never leads, because it knows no agent: set GM_AGENT or groupmembership.agent."
-                    + " If it is not a member, set groupmembership.leadership.enabled=false");
+            LOG.warn(
+                    "this application never leads, because it knows no agent: start gm join with --listen, or set"
+                            + " GM_AGENT or groupmembership.agent. If it is not a member, set groupmembership.leadership.enabled=false");
             return;
         }
         running = true;
