@@ -24,7 +24,7 @@ final class Connection extends ChannelDuplexHandler {
     /** Measured with a stream, which has all the objects of a request in progress. */
     private static final int PLAIN_BYTES = 8 * 1024;
 
-    private static final int TLS_BYTES = 12 * 1024;
+    private static final int TLS_BYTES = 13 * 1024;
 
     private static final int HEADER_BYTES = 96;
 

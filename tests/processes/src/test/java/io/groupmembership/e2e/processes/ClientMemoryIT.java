@@ -285,7 +285,12 @@ class ClientMemoryIT {
                 .redirectErrorStream(true)
                 .start();
         String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        return Long.parseLong(text.substring(text.lastIndexOf(' ') + 1));
+        // a full collection leaves some dead space, which the histogram lists as fillers
+        long fillers = text.lines()
+                .filter(line -> line.contains("jdk.internal.vm.Filler"))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[2]))
+                .sum();
+        return Long.parseLong(text.substring(text.lastIndexOf(' ') + 1)) - fillers;
     }
 
     private long directBytes() throws IOException {
