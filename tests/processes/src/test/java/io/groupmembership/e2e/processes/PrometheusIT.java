@@ -44,7 +44,7 @@ class PrometheusIT {
 
     /** Those of the operator are where it runs, and refusals are counted from the first one on. */
     private static final Pattern FIGURE =
-            Pattern.compile("gm_(?!operator_|access_)[a-z]+_[a-z_]+[a-z]|gm_(nodes|members)\\b");
+            Pattern.compile("gm_(?!operator_|mirror_|injection_|access_)[a-z]+_[a-z_]+[a-z]|gm_(nodes|members)\\b");
 
     @TempDir
     private static Path directory;
