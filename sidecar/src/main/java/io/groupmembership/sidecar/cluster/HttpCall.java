@@ -256,6 +256,11 @@ public final class HttpCall implements Closeable {
         return end > 0 && line.charAt(end - 1) == '\r' ? line.substring(0, end - 1) : line.toString();
     }
 
+    /** Replaces the limit of {@link #send} for the body, by {@link System#nanoTime}. */
+    public void limitUntil(long endNanos) {
+        current().limitUntil(endNanos);
+    }
+
     /** From now on, limits each read instead of the whole exchange. For streams that send something regularly. */
     public void limitEachRead(Duration limit) {
         current().limitEachRead(limit);

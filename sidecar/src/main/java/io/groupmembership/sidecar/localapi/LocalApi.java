@@ -32,12 +32,6 @@ public final class LocalApi implements Closeable {
     static final int MAX_CONNECTIONS = 64 + PassThrough.MAX_CALLS + PassThrough.MAX_STREAMS;
     static final int MAX_WATCHES = 16;
 
-    static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    static final Duration NODE_LIMIT = Duration.ofSeconds(10);
-
-    /** For a node that is not the last hope. A silent one must leave the application time to reach another. */
-    static final Duration SHARE_LIMIT = Duration.ofSeconds(3);
-
     static final Duration LONGEST_WATCH = Duration.ofHours(1);
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
     private static final int LONGEST_EVENT_ID = 20;
@@ -171,7 +165,7 @@ public final class LocalApi implements Closeable {
         List<ServerUrl> turn = nodes.inTurn();
         for (ServerUrl node : turn) {
             try (HttpCall call = nodes.call(node)) {
-                if (opens(call, request, node.equals(turn.getLast()) ? NODE_LIMIT : SHARE_LIMIT)) {
+                if (opens(call, request, node.equals(turn.getLast()))) {
                     response.pass(call);
                     return;
                 }
@@ -215,10 +209,9 @@ public final class LocalApi implements Closeable {
     }
 
     /** Whether the node's response is final. Otherwise, try another node. */
-    private boolean opens(HttpCall call, NodeRequest request, Duration limit) {
+    private boolean opens(HttpCall call, NodeRequest request, boolean isLastNode) {
         try {
-            call.send(request, CONNECT_LIMIT, limit);
-            call.limitEachRead(NODE_LIMIT);
+            NodeAttempt.send(call, request, new byte[0], isLastNode);
             if (call.status() < 500 && call.status() != 429) {
                 return true;
             }

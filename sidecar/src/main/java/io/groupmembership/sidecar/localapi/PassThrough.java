@@ -219,7 +219,6 @@ final class PassThrough {
                                     .with("Content-Length", Integer.toString(length))
                             : passed,
                     value,
-                    request.header("Idempotency-Key").isPresent(),
                     mayClose,
                     answer);
         } finally {
@@ -243,8 +242,7 @@ final class PassThrough {
     }
 
     /** Sends a write only once: the application must learn if its outcome is unknown, and can repeat it with its key. */
-    private HttpCall ask(
-            NodeRequest request, byte[] value, boolean hasKey, CompletableFuture<Boolean> mayClose, HttpAnswer answer)
+    private HttpCall ask(NodeRequest request, byte[] value, CompletableFuture<Boolean> mayClose, HttpAnswer answer)
             throws IOException, Refusal {
         List<ServerUrl> turn = nodes.inTurn();
         List<HttpCall> attempts = turn.stream().map(nodes::call).toList();
@@ -260,19 +258,14 @@ final class PassThrough {
             if (closed.get()) {
                 break;
             }
-            boolean isLastHope = call.node().equals(turn.getLast()) || !(isRead || hasKey);
+            boolean isLastNode = call.node().equals(turn.getLast());
             try {
-                call.send(
-                        request,
-                        value,
-                        LocalApi.CONNECT_LIMIT,
-                        isLastHope ? LocalApi.NODE_LIMIT : LocalApi.SHARE_LIMIT);
-                call.limitEachRead(LocalApi.NODE_LIMIT);
+                NodeAttempt.send(call, request, value, isLastNode);
                 if (call.status() < 500) {
                     return call;
                 }
                 nodes.failed(call.node());
-                if (!isRead || call.node().equals(turn.getLast())) {
+                if (!isRead || isLastNode) {
                     return call;
                 }
             } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.localapi;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.HostPort;
@@ -14,10 +15,12 @@ import io.groupmembership.sidecar.member.TestSettings;
 import io.groupmembership.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,9 +255,24 @@ class PassThroughTest {
             for (HostPort[] nodes : new HostPort[][] {{place, node.address()}, {node.address(), place}}) {
                 api = agent(true, nodes);
                 Socket client = begin(head("GET", "/v1/view"));
-                client.setSoTimeout((int) LocalApi.NODE_LIMIT.minusSeconds(1).toMillis());
+                client.setSoTimeout((int) NodeAttempt.LIMIT.minusSeconds(1).toMillis());
 
                 assertThat(status(client)).isEqualTo("200");
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatSendsTheViewByteByByteIsCutOff() throws IOException {
+        try (ServerSocket slow = new ServerSocket(0, 50, LOOPBACK)) {
+            api = agent(true, new HostPort("127.0.0.1", slow.getLocalPort()));
+            begin(head("GET", "/v1/view"));
+            try (Socket fromAgent = slow.accept()) {
+                OutputStream out = fromAgent.getOutputStream();
+                out.write("HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+                await().atMost(NodeAttempt.LIMIT.multipliedBy(2))
+                        .untilAsserted(() -> assertThatIOException().isThrownBy(() -> out.write(' ')));
             }
         }
     }
