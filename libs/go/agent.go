@@ -35,7 +35,7 @@ type agent string
 func findAgent(given string) (agent, error) {
 	given = cmp.Or(given, os.Getenv("GM_AGENT"))
 	// the agent at the default port would be another member's
-	if given == "" && os.Getenv("GM_NO_LISTEN") != "" {
+	if _, unserved := os.LookupEnv("GM_NO_LISTEN"); given == "" && unserved {
 		return "", errors.New("this process's agent has no local API: start gm join with --listen")
 	}
 	text := cmp.Or(given, "http://127.0.0.1:7117")

@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What the operator's pods need and do, as their kubelet and their metrics say. */
 final class OperatorUse implements Started.Part {
@@ -93,18 +94,22 @@ final class OperatorUse implements Started.Part {
     /** What was written for the cluster of a namespace, by kind. */
     Map<String, Long> writes() {
         Map<String, Long> writes = new TreeMap<>();
-        for (Pod pod : pods()) {
-            String metrics = namespace
-                    .client()
-                    .raw("/api/v1/namespaces/" + SYSTEM + "/pods/"
-                            + pod.getMetadata().getName() + ":8080/proxy/q/metrics");
-            for (MatchResult found : WRITES.matcher(metrics).results().toList()) {
-                if (found.group().contains("cluster=\"" + namespace.name() + "/")) {
-                    writes.merge(found.group(1), (long) Double.parseDouble(found.group(2)), Long::sum);
-                }
+        for (MatchResult found : WRITES.matcher(metrics()).results().toList()) {
+            if (found.group().contains("cluster=\"" + namespace.name() + "/")) {
+                writes.merge(found.group(1), (long) Double.parseDouble(found.group(2)), Long::sum);
             }
         }
         return writes;
+    }
+
+    /** The metrics of all of the operator's pods. */
+    String metrics() {
+        return pods().stream()
+                .map(pod -> namespace
+                        .client()
+                        .raw("/api/v1/namespaces/" + SYSTEM + "/pods/"
+                                + pod.getMetadata().getName() + ":8080/proxy/q/metrics"))
+                .collect(Collectors.joining("\n"));
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +33,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -157,6 +161,18 @@ class RollOutIT {
         assertThat(operator.restarts())
                 .isEqualTo(restarts)
                 .allSatisfy((pod, count) -> assertThat(count).isZero());
+        // counters appear with their first use, so this needs an operator that has done its work
+        assertThat(operator.metrics()).contains(operatorMetricsOfTheManual());
+    }
+
+    private static List<String> operatorMetricsOfTheManual() throws IOException {
+        List<String> names = Pattern.compile("gm_(operator|mirror|injection)_[a-z_]+")
+                .matcher(Files.readString(Kubernetes.HOME.resolve("docs/monitoring.md")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(names).isNotEmpty();
+        return names;
     }
 
     /** Does something with all pods, waits until it is all written, and looks at how often that was done. */

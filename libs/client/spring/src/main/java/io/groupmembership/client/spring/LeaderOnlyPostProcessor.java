@@ -68,9 +68,9 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Optional<Leadership> lead = Optional.ofNullable(leadership.getIfAvailable());
         if (lead.isEmpty() && reported.add(call.getMethod())) {
-            LOG.warn(
-                    "the @LeaderOnly method " + ClassUtils.getQualifiedMethodName(call.getMethod())
-                            + " never runs: set GM_AGENT or groupmembership.agent, and don't disable the library or its leadership");
+            LOG.warn("the @LeaderOnly method " + ClassUtils.getQualifiedMethodName(call.getMethod())
+                    + " never runs: start gm join with --listen, or set groupmembership.agent,"
+                    + " and don't disable the library or its leadership");
         }
         Optional<Lease> lease = lead.flatMap(Leadership::lease);
         if (lease.isPresent()) {
