@@ -109,6 +109,22 @@ final class LauncherTest {
     }
 
     @Test
+    void withoutABuildACacheIsUsedOnlyUntilItsJarChanges() throws Exception {
+        gm("build");
+        environment.put("GM_NO_BUILD", "1");
+        assertThat(gm("groups").out()).contains("/cli.aot ");
+        assertThat(gm("join", "web").out()).contains("/agent.aot ");
+
+        for (String jar : List.of(CLI_JAR, AGENT_JAR)) {
+            Files.setLastModifiedTime(
+                    home.resolve(jar), FileTime.from(Instant.now().plusSeconds(60)));
+        }
+
+        assertThat(gm("groups").out()).contains(CLI_JAR).doesNotContain("/cli.aot ");
+        assertThat(gm("join", "web").out()).contains(AGENT_JAR).doesNotContain("/agent.aot ");
+    }
+
+    @Test
     void aMissingJdkIsFetchedIfSomebodySaysYesAndUsedFromThenOn() throws Exception {
         environment.remove("GM_JAVA_HOME");
         Path archive = archiveOfTheJdk();
