@@ -51,13 +51,21 @@ class Term:
 
 
 Work = Callable[[Term], object]
+_NOT_ASYNC = "work must not be async: pass lambda term: asyncio.run(work(term))"
 
 
 def check_work(work: object) -> None:
     if not callable(work):
         raise TypeError(f"work must be a function that takes a Term, not {work!r}")
     if inspect.iscoroutinefunction(work):
-        raise TypeError("work must not be async: pass lambda term: asyncio.run(work(term))")
+        raise TypeError(_NOT_ASYNC)
+
+
+def _call(work: Work, term: Term) -> None:
+    # a wrapper hides an async function from check_work
+    result = work(term)
+    if inspect.iscoroutine(result) or inspect.isasyncgen(result):
+        raise TypeError(_NOT_ASYNC)
 
 
 @dataclass(frozen=True)
@@ -202,7 +210,7 @@ class Holder(ABC):
     def _run(self, work: Work, term: Term) -> None:
         while term.valid():
             try:
-                work(term)
+                _call(work, term)
             except BaseException:  # even sys.exit() ends only this thread, and the term would be left without work
                 log.exception("the work with token %d has failed", term.token)
                 term._failed = not term.valid()

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -306,6 +307,24 @@ class LanguageCasesIT extends Scenarios {
         assertThatThrownBy(
                         () -> Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
                 .hasMessageContaining("work must not be async");
+    }
+
+    @Test
+    void pythonReportsAnAsyncFunctionBehindAWrapper() throws Exception {
+        createGroup(ENDLESS);
+        int port = FreePorts.next();
+        agent("a", port, Map.of());
+        String program = """
+                import logging, os, sys; sys.path.insert(0, sys.argv[1]); import groupmembership
+                class FirstError(logging.StreamHandler):
+                    def emit(self, record): super().emit(record); os._exit(0)
+                logging.basicConfig(level=logging.ERROR, handlers=[FirstError()])
+                async def work(term): pass
+                groupmembership.Lease(lambda term: work(term), agent="http://127.0.0.1:%d").wait()
+                """.formatted(port);
+
+        assertThat(Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
+                .contains("work must not be async");
     }
 
     @ParameterizedTest
