@@ -445,7 +445,7 @@ class UpgradeSoak {
                 startingNanos += System.nanoTime() - startNanos;
             } catch (ConditionTimeoutException e) {
                 for (NodeApi node : all.apis()) {
-                    System.out.println(node.base() + ": " + node.get("/v1/raft").text());
+                    System.out.println(node.base() + ": " + raftStatus(node));
                 }
                 throw e;
             }
@@ -463,6 +463,15 @@ class UpgradeSoak {
                 startingNanos / 1e9, strain.lastWords());
         strain.assertMemorySufficed();
         assertThat(strain.transfers()).as("transferred snapshots").isGreaterThan(transfers);
+    }
+
+    /** Never fails, so that it hides no other failure. */
+    private static String raftStatus(NodeApi node) throws InterruptedException {
+        try {
+            return node.get("/v1/raft").text();
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     /** The nodes that run this release now. */
