@@ -43,11 +43,15 @@ final class OperatorUse implements Started.Part {
     }
 
     List<Pod> pods() {
+        return podsOf(OPERATOR);
+    }
+
+    private List<Pod> podsOf(String... names) {
         return namespace
                 .client()
                 .pods()
                 .inNamespace(SYSTEM)
-                .withLabel(LABEL, OPERATOR)
+                .withLabelIn(LABEL, names)
                 .list()
                 .getItems();
     }
@@ -102,9 +106,9 @@ final class OperatorUse implements Started.Part {
         return writes;
     }
 
-    /** The metrics of all of the operator's pods. */
+    /** The metrics of all pods of the operator and its webhook. */
     String metrics() {
-        return pods().stream()
+        return podsOf(OPERATOR, "groupmembership-webhook").stream()
                 .map(pod -> namespace
                         .client()
                         .raw("/api/v1/namespaces/" + SYSTEM + "/pods/"
