@@ -20,7 +20,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,7 +268,7 @@ class PassThroughTest {
             begin(head("GET", "/v1/view"));
             try (Socket fromAgent = slow.accept()) {
                 OutputStream out = fromAgent.getOutputStream();
-                out.write("HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                out.write("HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n".getBytes(ISO_8859_1));
 
                 await().atMost(NodeAttempt.LIMIT.multipliedBy(2))
                         .untilAsserted(() -> assertThatIOException().isThrownBy(() -> out.write(' ')));

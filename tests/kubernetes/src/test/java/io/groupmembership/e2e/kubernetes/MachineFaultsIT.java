@@ -56,9 +56,11 @@ class MachineFaultsIT {
 
     @BeforeAll
     void membersOnTwoMachines() {
-        // Kubernetes waits for 50 s before it holds a machine to be gone, and so would each of these tests
-        K3sContainer server =
-                Kubernetes.newServer().withEnv("CONTROLLER_MANAGER_ARGS", "--node-monitor-grace-period=20s");
+        K3sContainer server = Kubernetes.newServer();
+        if (!Boolean.getBoolean("gm.soak")) {
+            // by default, Kubernetes waits for 50 s before it gives up on a machine, and so would each of these tests
+            server.addEnv("CONTROLLER_MANAGER_ARGS", "--node-monitor-grace-period=20s");
+        }
         machine = Machine.startBesides(server);
         kubernetes = Kubernetes.install(server, 1, machine);
         namespace = new Namespace(kubernetes, "machine-faults");

@@ -98,7 +98,7 @@ final class OperatorUse implements Started.Part {
     /** What was written for the cluster of a namespace, by kind. */
     Map<String, Long> writes() {
         Map<String, Long> writes = new TreeMap<>();
-        for (MatchResult found : WRITES.matcher(metrics()).results().toList()) {
+        for (MatchResult found : WRITES.matcher(metricsOf(pods())).results().toList()) {
             if (found.group().contains("cluster=\"" + namespace.name() + "/")) {
                 writes.merge(found.group(1), (long) Double.parseDouble(found.group(2)), Long::sum);
             }
@@ -108,7 +108,11 @@ final class OperatorUse implements Started.Part {
 
     /** The metrics of all pods of the operator and its webhook. */
     String metrics() {
-        return podsOf(OPERATOR, "groupmembership-webhook").stream()
+        return metricsOf(podsOf(OPERATOR, "groupmembership-webhook"));
+    }
+
+    private String metricsOf(List<Pod> pods) {
+        return pods.stream()
                 .map(pod -> namespace
                         .client()
                         .raw("/api/v1/namespaces/" + SYSTEM + "/pods/"
