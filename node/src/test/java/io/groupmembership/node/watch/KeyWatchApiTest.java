@@ -16,13 +16,16 @@ import io.groupmembership.protocol.Limits;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
+import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -148,9 +151,13 @@ class KeyWatchApiTest {
 
         stream.resume();
 
-        await().atMost(LIMIT).until(() -> stream.types().lastIndexOf("synced") > 1);
-        assertThat(stream.types()).hasSizeLessThan(100).endsWith("reset", "put", "synced");
-        assertThat(stream.events.get(stream.events.size() - 2).data()).contains("\"last\"");
+        // The node starts over as soon as it lacks a change. If the socket still has room, writes follow that reset.
+        await().atMost(LIMIT).untilAsserted(() -> {
+            List<String> types = stream.types();
+            assertThat(types.lastIndexOf("reset")).isPositive().isLessThan(types.lastIndexOf("synced"));
+            assertThat(keysKnownFrom(stream)).containsOnlyKeys("b").containsEntry("b", "last");
+        });
+        assertThat(stream.types()).hasSizeLessThan(100);
     }
 
     @Test
@@ -210,6 +217,21 @@ class KeyWatchApiTest {
         Stream stream = client.open(keys + request, Optional.empty()).join();
         await().atMost(LIMIT).until(() -> stream.types().contains("synced"));
         return stream;
+    }
+
+    /** What a client has after these events. Values that are not text count as empty. */
+    private static Map<String, String> keysKnownFrom(Stream stream) {
+        Map<String, String> known = new HashMap<>();
+        for (var event : List.copyOf(stream.events)) {
+            JsonObject data = new JsonObject(event.data());
+            switch (event.type()) {
+                case "reset" -> known.clear();
+                case "put" -> known.put(data.getString("key"), data.getString("value", ""));
+                case "delete" -> known.remove(data.getString("key"));
+                default -> assertThat(event.type()).isEqualTo("synced");
+            }
+        }
+        return known;
     }
 
     private static void awaitEvents(Stream stream, String... types) {
