@@ -108,16 +108,19 @@ final class LauncherTest {
                 .contains("apt install", "brew install", "sdk install java", "adoptium.net", "GM_JAVA_HOME", "--yes");
     }
 
-    @Test
-    void withoutABuildACacheIsUsedOnlyUntilItsJarChanges() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutABuildACacheIsUsedOnlyUntilItsJarOrALibraryChanges(boolean library) throws Exception {
         gm("build");
         environment.put("GM_NO_BUILD", "1");
         assertThat(gm("groups").out()).contains("/cli.aot ");
         assertThat(gm("join", "web").out()).contains("/agent.aot ");
 
         for (String jar : List.of(CLI_JAR, AGENT_JAR)) {
-            Files.setLastModifiedTime(
-                    home.resolve(jar), FileTime.from(Instant.now().plusSeconds(60)));
+            Path changed = library ? home.resolve(jar).resolveSibling("lib/protocol.jar") : home.resolve(jar);
+            Files.createDirectories(changed.getParent());
+            Files.writeString(changed, "new");
+            Files.setLastModifiedTime(changed, FileTime.from(Instant.now().plusSeconds(60)));
         }
 
         assertThat(gm("groups").out()).contains(CLI_JAR).doesNotContain("/cli.aot ");
