@@ -52,6 +52,7 @@ class Term:
 
 Work = Callable[[Term], object]
 _NOT_ASYNC = "work must not be async: pass lambda term: asyncio.run(work(term))"
+_NO_GENERATOR = "work must not be a generator: nothing would iterate over it"
 
 
 def check_work(work: object) -> None:
@@ -59,13 +60,17 @@ def check_work(work: object) -> None:
         raise TypeError(f"work must be a function that takes a Term, not {work!r}")
     if inspect.iscoroutinefunction(work):
         raise TypeError(_NOT_ASYNC)
+    if inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
+        raise TypeError(_NO_GENERATOR)
 
 
 def _call(work: Work, term: Term) -> None:
-    # a wrapper hides an async function from check_work
+    # a wrapper hides the kind of a function from check_work
     result = work(term)
-    if inspect.iscoroutine(result) or inspect.isasyncgen(result):
+    if inspect.iscoroutine(result):
         raise TypeError(_NOT_ASYNC)
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError(_NO_GENERATOR)
 
 
 @dataclass(frozen=True)

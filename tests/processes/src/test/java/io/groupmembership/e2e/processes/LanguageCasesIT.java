@@ -22,11 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The libraries for Java, Python and Go pass the same scenarios: faults, keys, the view and bad input. */
 @Tag("long")
@@ -295,22 +294,32 @@ class LanguageCasesIT extends Scenarios {
         assertThat(probe.errors()).contains("start gm join with --listen");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"Lease", "Shards"})
-    void pythonRefusesAnAsyncFunction(String holder) {
-        String program = """
-                import sys; sys.path.insert(0, sys.argv[1]); import groupmembership
-                async def work(term): pass
-                groupmembership.%s(work, agent="http://127.0.0.1:%d")
-                """.formatted(holder, FreePorts.next());
-
-        assertThatThrownBy(
-                        () -> Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
-                .hasMessageContaining("work must not be async");
+    static List<Arguments> functionsThatACallDoesNotRun() {
+        return List.of(
+                Arguments.of("async def work(term): pass", "work must not be async"),
+                Arguments.of("def work(term): yield", "work must not be a generator"),
+                Arguments.of("async def work(term): yield", "work must not be a generator"));
     }
 
-    @Test
-    void pythonReportsAnAsyncFunctionBehindAWrapper() throws Exception {
+    @ParameterizedTest
+    @MethodSource("functionsThatACallDoesNotRun")
+    void pythonRefusesAFunctionThatACallDoesNotRun(String function, String error) {
+        for (String holder : List.of("Lease", "Shards")) {
+            String program = """
+                import sys; sys.path.insert(0, sys.argv[1]); import groupmembership
+                %s
+                groupmembership.%s(work, agent="http://127.0.0.1:%d")
+                """.formatted(function, holder, FreePorts.next());
+
+            assertThatThrownBy(() ->
+                            Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
+                    .hasMessageContaining(error);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("functionsThatACallDoesNotRun")
+    void pythonReportsSuchAFunctionBehindAWrapper(String function, String error) throws Exception {
         createGroup(ENDLESS);
         int port = FreePorts.next();
         agent("a", port, Map.of());
@@ -319,12 +328,12 @@ class LanguageCasesIT extends Scenarios {
                 class FirstError(logging.StreamHandler):
                     def emit(self, record): super().emit(record); os._exit(0)
                 logging.basicConfig(level=logging.ERROR, handlers=[FirstError()])
-                async def work(term): pass
+                %s
                 groupmembership.Lease(lambda term: work(term), agent="http://127.0.0.1:%d").wait()
-                """.formatted(port);
+                """.formatted(function, port);
 
         assertThat(Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))
-                .contains("work must not be async");
+                .contains(error);
     }
 
     @ParameterizedTest
