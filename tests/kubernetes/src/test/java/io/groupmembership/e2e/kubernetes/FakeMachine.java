@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.e2e.client.Started;
@@ -21,9 +22,11 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 
 /** A machine of Kubernetes that is only an object. Its pods are objects too: what a kubelet would say of them, this says. */
@@ -96,7 +99,7 @@ final class FakeMachine implements Started.Part {
 
     /** Creates a pod on this machine. */
     Pod create(String name, Map<String, String> labels) {
-        return namespace
+        Resource<Pod> pod = namespace
                 .client()
                 .resource(new PodBuilder()
                         .withNewMetadata()
@@ -115,14 +118,14 @@ final class FakeMachine implements Started.Part {
                         .endPort()
                         .endContainer()
                         .endSpec()
-                        .build())
-                .create();
+                        .build());
+        return untilAnswered(() -> pod.createOr(_ -> pod.get()));
     }
 
     /** Tells that all containers of a pod run. */
     void running(Pod pod, String ip, boolean ready) {
         String readiness = ready ? "True" : "False";
-        namespace
+        untilAnswered(() -> namespace
                 .client()
                 .pods()
                 .inNamespace(namespace.name())
@@ -145,7 +148,7 @@ final class FakeMachine implements Started.Part {
                                 .withInitContainerStatuses(
                                         containers(pod.getSpec().getInitContainers()))
                                 .withContainerStatuses(containers(pod.getSpec().getContainers()))
-                                .build()));
+                                .build())));
     }
 
     private String status(Object status) {
@@ -179,13 +182,24 @@ final class FakeMachine implements Started.Part {
     }
 
     private void delete(String name, long graceSeconds) {
-        namespace
+        untilAnswered(() -> namespace
                 .client()
                 .pods()
                 .inNamespace(namespace.name())
                 .withName(name)
                 .withGracePeriod(graceSeconds)
-                .delete();
+                .delete());
+    }
+
+    /** On a busy machine, one of a thousand requests can time out, and the client does not repeat it. */
+    private static <T> T untilAnswered(Callable<T> request) {
+        return Awaitility.await("the API server answers")
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .dontCatchUncaughtExceptions()
+                .atMost(Namespace.PATIENCE)
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
+                .until(request, _ -> true);
     }
 
     private static String now() {
