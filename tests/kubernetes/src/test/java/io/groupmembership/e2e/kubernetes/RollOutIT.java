@@ -158,9 +158,8 @@ class RollOutIT {
                 operator.memoryLimit() >> 20,
                 operator.writes());
         assertThat(operator.mostMemory()).isLessThan(operator.memoryLimit());
-        assertThat(operator.restarts())
-                .isEqualTo(restarts)
-                .allSatisfy((pod, count) -> assertThat(count).isZero());
+        // not zero: an earlier class may have restarted the operator, as by an outage of the API server
+        assertThat(operator.restarts()).isEqualTo(restarts);
         // counters appear with their first use, so this needs an operator that has done its work
         assertThat(operator.metrics()).contains(operatorMetricsOfTheManual());
     }
