@@ -76,6 +76,7 @@ class RollOutIT {
     private NodeApi node;
     private Group group;
     private OperatorUse operator;
+    private Map<String, Integer> restarts;
 
     @BeforeAll
     void aGroupThatAServiceFollows() {
@@ -83,11 +84,12 @@ class RollOutIT {
         namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
         // the writes of an operator that should only stand by would count too
         operators.scale(2);
+        operator = Started.add(new OperatorUse(namespace));
+        restarts = operator.restarts();
         namespace.awaitReady("demo", 1);
         ClusterNodes nodes = new ClusterNodes(namespace, "demo");
         node = nodes.apis().getFirst();
         group = new Group(nodes, namespace.name(), "payments");
-        operator = Started.add(new OperatorUse(namespace));
         machine.start();
         watches.add(namespace
                 .client()
@@ -121,7 +123,6 @@ class RollOutIT {
 
     @Test
     void theOperatorsWritesAndMemoryStayWithinTheirLimits() throws Exception {
-        Map<String, Integer> restarts = operator.restarts();
         long memoryBefore = operator.memory();
         Collection<Member> old = measure("pods come", () -> {
             Queue<Member> came = new ConcurrentLinkedQueue<>();
