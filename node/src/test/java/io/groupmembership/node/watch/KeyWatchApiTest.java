@@ -95,14 +95,14 @@ class KeyWatchApiTest {
         Stream first = watch("?watch=true&prefix=a/");
         apply(put("a/1", ""));
         awaitEvents(first, "reset", "synced", "put");
+        // now, because more events may arrive before the connection is closed
+        Optional<String> lastId = Optional.of(first.ids().getLast());
         first.close();
         apply(put("b", ""));
         apply(delete("a/1"));
         apply(put("a/2", ""));
 
-        Stream second = client.open(
-                        keys + "?watch=true&prefix=a/", Optional.of(first.ids().getLast()))
-                .join();
+        Stream second = client.open(keys + "?watch=true&prefix=a/", lastId).join();
 
         awaitEvents(second, "delete", "put");
         Stream third = client.open(
