@@ -19,6 +19,7 @@ import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** Starts a node once its identity is known. */
 @QuarkusMain
 public final class Main {
+    /** Less than the 30 s after which Kubernetes kills a node, so that the log has the reason. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(25);
+
     private Main() {}
 
     public static void main(String[] arguments) {
@@ -51,7 +55,16 @@ public final class Main {
         } catch (IdentityException e) {
             end(ProcessEnd.EXIT_CONFIGURATION, e);
         }
+        Runtime.getRuntime().addShutdownHook(new Thread(Main::limitStop, "stop-limit"));
         Quarkus.run(null, Main::end, arguments);
+    }
+
+    /** A stop waits for the disk and for other threads. Ending it early is as safe as a crash. */
+    private static void limitStop() {
+        ProcessEnd.HALT.endAfter(
+                STOP_LIMIT,
+                "this node did not stop within " + STOP_LIMIT.toSeconds()
+                        + " s: its disk is slow, or a thread is stuck. Nothing that it acknowledged is lost");
     }
 
     /** For {@code gm backup --volume}: writes the backup to standard output, and starts no node. */

@@ -12,6 +12,7 @@ import io.groupmembership.membership.state.Snapshot;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.ratis.AgreedConfiguration;
+import io.groupmembership.node.raft.ratis.CacheEviction;
 import io.groupmembership.node.raft.ratis.CommitUrgency;
 import io.groupmembership.node.raft.ratis.FirstContact;
 import io.groupmembership.node.raft.ratis.LogPurge;
@@ -356,11 +357,15 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         events.broken("the Raft server shut down", null);
     }
 
-    /** Ratis closes a division for good after an unexpected error, and this is the only notification. */
+    /**
+     * Ratis calls this before it closes the log. It also closes a division for good after an unexpected error, and this
+     * is the only notification.
+     */
     @Override
     public void close() throws IOException {
         super.close();
         events.closed();
+        CacheEviction.stop(division(getGroupId()));
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.groupmembership.node.raft;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Ends the process at once if it can no longer save what it promises to others. Nothing is flushed: acknowledged writes
  * are already on the disks of a majority.
@@ -30,4 +35,14 @@ public interface ProcessEnd {
      * @param line what happened, and what to do
      */
     void end(int code, String line);
+
+    /** Returns at once, and ends the process with {@link #EXIT_BROKEN} if it is still there after the delay. */
+    default void endAfter(Duration delay, String line) {
+        // on a thread of its own, because those of a pool may be stuck
+        Executor later = CompletableFuture.delayedExecutor(
+                delay.toMillis(),
+                TimeUnit.MILLISECONDS,
+                Thread.ofPlatform().name("process-end").daemon()::start);
+        var _ = CompletableFuture.runAsync(() -> end(EXIT_BROKEN, line), later);
+    }
 }

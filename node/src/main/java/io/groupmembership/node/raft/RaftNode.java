@@ -94,7 +94,10 @@ public final class RaftNode implements Replica {
     private static final int LOOKS_FOR_FILES = 3;
 
     /** How long the answer to a recovery has to reach its caller. */
-    private static final long ANSWER_MILLIS = 300;
+    private static final Duration ANSWER_TIME = Duration.ofMillis(300);
+
+    /** A recovery writes a snapshot. Even a full node on a slow disk must be able to finish it. */
+    private static final Duration RECOVERY_LIMIT = Duration.ofMinutes(5);
 
     private final NodeIdentity identity;
     private final NodeSettings settings;
@@ -720,6 +723,10 @@ public final class RaftNode implements Replica {
             Thread.sleep(CATCH_UP_MILLIS);
         }
         stopping = true;
+        processEnd.endAfter(
+                RECOVERY_LIMIT,
+                "the recovery did not finish within " + RECOVERY_LIMIT.toMinutes()
+                        + " minutes: check the disk, and restart this node");
         RaftState state = status().state();
         try {
             now.commit.close();
@@ -730,10 +737,9 @@ public final class RaftNode implements Replica {
             own.recover(new Recovery(recoveryEpoch, lastIndex, provenIncarnation), identity.dataDirectory());
             return state;
         } finally {
-            CompletableFuture.delayedExecutor(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> processEnd.end(
-                            ProcessEnd.EXIT_BROKEN,
-                            "this node stops, to continue alone in recovery epoch " + recoveryEpoch + ": restart it"));
+            processEnd.endAfter(
+                    ANSWER_TIME,
+                    "this node stops, to continue alone in recovery epoch " + recoveryEpoch + ": restart it");
         }
     }
 

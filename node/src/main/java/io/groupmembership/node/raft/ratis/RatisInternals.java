@@ -18,6 +18,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ final class RatisInternals {
             method("LeaderStateImpl", "addSenders", Collection.class, long.class, boolean.class);
 
     private static final Method PURGE = method(SegmentedRaftLog.class, "purgeImpl", long.class);
+    private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
     private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
 
@@ -108,13 +110,13 @@ final class RatisInternals {
         call(PURGE, log, index);
     }
 
+    static AwaitToRun cacheEviction(RaftLog log) {
+        return (AwaitToRun) read(EVICTION, log);
+    }
+
     /** The connection over which the appender sends entries. */
     static RaftServerProtocolServiceStub connection(GrpcLogAppender appender) {
-        try {
-            return (RaftServerProtocolServiceStub) STUB.get(call(CLIENT, appender));
-        } catch (IllegalAccessException e) {
-            throw new LinkageError(STUB + " can't be read", e);
-        }
+        return (RaftServerProtocolServiceStub) read(STUB, call(CLIENT, appender));
     }
 
     private static Method method(String className, String name, Class<?>... parameters) {
@@ -151,6 +153,14 @@ final class RatisInternals {
 
     private static LinkageError missing(String what, ReflectiveOperationException cause) {
         return new LinkageError("this version of Ratis has no " + what, cause);
+    }
+
+    private static Object read(Field field, Object target) {
+        try {
+            return field.get(target);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(field + " can't be read", e);
+        }
     }
 
     private static Object call(Method method, Object target, Object... arguments) {

@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import com.sun.jdi.Bootstrap;
+import com.sun.jdi.VMDisconnectedException;
 import com.sun.jdi.VirtualMachine;
 import com.sun.jdi.connect.AttachingConnector;
 import com.sun.jdi.connect.Connector;
@@ -43,6 +44,10 @@ final class Debugger implements AutoCloseable {
 
     @Override
     public void close() {
-        process.dispose();
+        try {
+            process.dispose();
+        } catch (VMDisconnectedException _) {
+            // the process has ended
+        }
     }
 }

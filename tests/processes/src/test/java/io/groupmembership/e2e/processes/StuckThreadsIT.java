@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class StuckThreadsIT {
     private static final String MONITOR = "io.groupmembership.node.monitor.HeartbeatDetector";
+    private static final String STATE = "io.groupmembership.membership.state.MembershipState";
     private static final String READY = "/q/health/ready";
     private static final String GROUP = "stuck";
 
@@ -56,7 +57,7 @@ class StuckThreadsIT {
     @CsvSource({
         "monitor, " + MONITOR + ", pass",
         "leader-loop, io.groupmembership.node.detection.LeaderLoop, turn",
-        "state-machine, io.groupmembership.membership.state.MembershipState, apply"
+        "state-machine, " + STATE + ", apply"
     })
     void aLeaderWithAStuckThreadGivesWayAndIsNotElectedAndNobodyIsFenced(String part, String className, String method)
             throws Exception {
@@ -117,6 +118,21 @@ class StuckThreadsIT {
             }
 
             write(cluster.api("node-1"));
+        }
+    }
+
+    @Test
+    void aNodeWithAStuckStateMachineEndsAfterSigterm() throws Exception {
+        String stuck = cluster.otherThan(cluster.leader());
+        try (Debugger debugger = new Debugger(cluster.pid(stuck))) {
+            debugger.holdAt(STATE, "apply");
+            write(cluster.api(cluster.leader()));
+            await("the stall").atMost(Nodes.LIMIT).until(() -> stallOf(stuck).equals("state-machine"));
+
+            cluster.terminate(stuck);
+
+            assertThat(cluster.exitStatus(stuck)).isEqualTo(5);
+            assertThat(cluster.lastWord(stuck)).contains("did not stop within 25 s");
         }
     }
 
