@@ -64,7 +64,7 @@ public final class Main {
         ProcessEnd.HALT.endAfter(
                 STOP_LIMIT,
                 "this node did not stop within " + STOP_LIMIT.toSeconds()
-                        + " s: its disk is slow, or a thread is stuck. Nothing that it acknowledged is lost");
+                        + " s, and ends as in a crash; nothing that it acknowledged is lost");
     }
 
     /** For {@code gm backup --volume}: writes the backup to standard output, and starts no node. */

@@ -20,12 +20,15 @@ public interface ProcessEnd {
     /** The exit code if the node can't continue, but a restart may help. */
     int EXIT_BROKEN = 5;
 
-    /** Prints the reason in one line to standard error, and halts. */
+    /** Prints the reason in one line to standard error, and halts, even if the output is blocked. */
     ProcessEnd HALT = (code, line) -> {
-        System.err.println("gm-node: " + line);
-        System.err.flush();
-        System.out.flush();
-        Runtime.getRuntime().halt(code);
+        try {
+            CompletableFuture.runAsync(() -> print(line), ProcessEnd::onOwnThread)
+                    .completeOnTimeout(null, 2, TimeUnit.SECONDS)
+                    .join();
+        } finally {
+            Runtime.getRuntime().halt(code);
+        }
     };
 
     /**
@@ -38,11 +41,19 @@ public interface ProcessEnd {
 
     /** Returns at once, and ends the process with {@link #EXIT_BROKEN} if it is still there after the delay. */
     default void endAfter(Duration delay, String line) {
-        // on a thread of its own, because those of a pool may be stuck
-        Executor later = CompletableFuture.delayedExecutor(
-                delay.toMillis(),
-                TimeUnit.MILLISECONDS,
-                Thread.ofPlatform().name("process-end").daemon()::start);
+        Executor later =
+                CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, ProcessEnd::onOwnThread);
         var _ = CompletableFuture.runAsync(() -> end(EXIT_BROKEN, line), later);
+    }
+
+    private static void print(String line) {
+        System.err.println("gm-node: " + line);
+        System.err.flush();
+        System.out.flush();
+    }
+
+    /** The threads of a pool may be stuck. */
+    private static void onOwnThread(Runnable task) {
+        Thread.ofPlatform().name("process-end").daemon().start(task);
     }
 }

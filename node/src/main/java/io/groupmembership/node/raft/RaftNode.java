@@ -726,7 +726,7 @@ public final class RaftNode implements Replica {
         processEnd.endAfter(
                 RECOVERY_LIMIT,
                 "the recovery did not finish within " + RECOVERY_LIMIT.toMinutes()
-                        + " minutes: check the disk, and restart this node");
+                        + " minutes: check the disk, restart this node, and run gm recover again");
         RaftState state = status().state();
         try {
             now.commit.close();
