@@ -48,7 +48,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: gm
-              image: groupmembership/cli:0.3.0
+              image: groupmembership/cli:0.4.0
               args: [backup, /backups, --keep, "14", --server, "https://demo:7700"]
               env:
                 - {name: GM_CA, value: /credentials/ca.crt}
