@@ -28,9 +28,9 @@ nav:
       - Comparison: docs/comparison.md
   - Concepts:
       - docs/concepts.md
+      - docs/guarantees.md
       - docs/leading.md
       - docs/failure-detection.md
-      - docs/consistency.md
       - docs/glossary.md
   - Guides:
       - Unchanged programs:
