@@ -1,6 +1,7 @@
 package io.groupmembership.membership.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
@@ -11,38 +12,58 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.CommandResult;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Pins the bytes of the log, of results and of snapshots: a cluster that is upgraded reads what the release before it
  * wrote. A change on purpose gets a new version number, a decoder for the old one, and golden bytes beside these.
  */
 class GoldenFormatTest {
-    private static String golden(String name) throws IOException {
+    /** The start of an entry with one request, up to the tag of its command. */
+    private static final String BEFORE_COMMAND = "016c" + "00".repeat(8) + "01" + "00".repeat(24) + "01" + "00";
+
+    private static final String BEFORE_RESULT = "01";
+
+    private static List<String> lines(String name) throws IOException {
         try (InputStream in = GoldenFormatTest.class.getResourceAsStream("/golden/" + name)) {
-            assertThat(in).as(name).isNotNull();
-            return in == null
-                    ? ""
-                    : new String(in.readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII).replaceAll("\\s", "");
+            assertThat(in).as("src/test/resources/golden/" + name).isNotNull();
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .toList();
         }
+    }
+
+    private static String golden(String name) throws IOException {
+        return String.join("", lines(name));
+    }
+
+    private static Entry entryOf(Command command) {
+        return new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), command))));
     }
 
     private static String hex(byte[] bytes) {
@@ -51,6 +72,73 @@ class GoldenFormatTest {
 
     private static byte[] bytes(String hex) {
         return HexFormat.of().parseHex(hex);
+    }
+
+    /** For a new level, add its data to {@link FullState} and create an empty file: the failure shows the bytes. */
+    @ParameterizedTest
+    @EnumSource
+    void everyLevelHasASnapshotWithAllTablesFilled(FormatLevel level) throws IOException {
+        String golden = golden("snapshot-full-v" + level.snapshotVersion() + ".hex");
+        MembershipState state = FullState.at(level);
+
+        assertThat(hex(TestCluster.snapshot(state))).isEqualTo(golden);
+
+        MembershipState restored = TestCluster.restore(bytes(golden));
+        assertThat(restored.level()).isEqualTo(level);
+        assertThat(Facts.of(restored)).isEqualTo(Facts.of(state));
+        assertThat(hex(TestCluster.snapshot(restored))).isEqualTo(golden);
+    }
+
+    @Test
+    void everyTagOfACommandHasItsBytes() throws IOException {
+        List<String> golden = lines("commands.hex");
+        List<Entry> entries =
+                AllTags.commands().stream().map(GoldenFormatTest::entryOf).toList();
+
+        assertThat(entries.stream().map(entry -> hex(TestCluster.bytes(entry)).substring(BEFORE_COMMAND.length())))
+                .containsExactlyElementsOf(golden);
+        assertThat(golden)
+                .allSatisfy(line -> assertThat(hex(TestCluster.bytes(EntryCodec.decode(bytes(BEFORE_COMMAND + line)))))
+                        .isEqualTo(BEFORE_COMMAND + line));
+        assertOtherTagsAreUnknown(golden, tag -> EntryCodec.decode(bytes(BEFORE_COMMAND + tag)));
+    }
+
+    @Test
+    void everyTagOfAResultHasItsBytes() throws IOException {
+        List<String> golden = lines("results.hex");
+
+        assertThat(AllTags.results().stream()
+                        .map(result -> hex(ResultCodec.encode(List.of(result))).substring(BEFORE_RESULT.length())))
+                .containsExactlyElementsOf(golden);
+        assertThat(golden.stream().flatMap(line -> ResultCodec.decode(bytes(BEFORE_RESULT + line)).stream()))
+                .containsExactlyElementsOf(AllTags.results());
+        assertOtherTagsAreUnknown(golden, tag -> ResultCodec.decode(bytes(BEFORE_RESULT + tag)));
+    }
+
+    private static void assertOtherTagsAreUnknown(List<String> golden, Consumer<String> decode) {
+        for (int number = 0; number < 256; number++) {
+            String tag = HexFormat.of().toHexDigits((byte) number);
+            if (golden.stream().noneMatch(line -> line.startsWith(tag))) {
+                assertThatThrownBy(() -> decode.accept(tag), "tag %d has no golden bytes", number)
+                        .hasMessageStartingWith("unknown tag");
+            }
+        }
+    }
+
+    @Test
+    void enumsThatAreStoredByOrdinalKeepTheirOrder() throws IOException {
+        Stream<Enum<?>[]> enums = Stream.of(
+                HeartbeatMode.values(),
+                LeaveReason.values(),
+                GroupPolicy.Seats.values(),
+                NamespaceLimit.values(),
+                Happening.values(),
+                Result.Refusal.values());
+
+        assertThat(enums.flatMap(Arrays::stream)
+                        .map(constant -> constant.getDeclaringClass().getSimpleName() + " " + constant.ordinal() + " "
+                                + constant.name()))
+                .containsExactlyElementsOf(lines("ordinals.txt"));
     }
 
     @Test
@@ -137,21 +225,6 @@ class GoldenFormatTest {
     }
 
     @Test
-    void theRefusalsOfKeepingHaveTheirNumbers() {
-        assertThat(Stream.of(
-                                Result.Refusal.UNKNOWN_GROUP,
-                                Result.Refusal.GROUP_NOT_EMPTY,
-                                Result.Refusal.GROUP_AWAITS_MEMBERS,
-                                Result.Refusal.NOT_KEPT)
-                        .map(reason -> hex(ResultCodec.encode(List.of(new Result.Refused(reason, 1))))))
-                .containsExactly(
-                        "01070e0000000000000001",
-                        "01070f0000000000000001",
-                        "0107100000000000000001",
-                        "0107110000000000000001");
-    }
-
-    @Test
     void aSnapshotWithKeepingHasTheBytesOfVersionFive() throws IOException {
         String golden = golden("snapshot-v5.hex");
 
@@ -205,7 +278,7 @@ class GoldenFormatTest {
                 "01" + "06");
 
         encodings.forEach((command, end) -> {
-            Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), command))));
+            Entry entry = entryOf(command);
             assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry))).endsWith(end);
             assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
             assertThat(FormatLevel.of(command).number()).isEqualTo(8);
@@ -215,7 +288,7 @@ class GoldenFormatTest {
     @Test
     void aMoveOfASeatHasItsBytes() {
         Command move = new Command.MoveSeats(List.of(new Command.SeatMove(new GroupKey("n", "g"), "a", 5, 2, 3, "x")));
-        Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), move))));
+        Entry entry = entryOf(move);
 
         assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry)))
                 .endsWith("1a" + "01" + "016e" + "0167" + "0161" + "0000000000000005" + "02" + "03" + "0178");
@@ -227,7 +300,7 @@ class GoldenFormatTest {
     void onlyALeaveWithEvidenceNeedsLevel8() {
         GroupKey group = new GroupKey("n", "g");
         Command leave = new Command.Leave(group, "a", OptionalLong.of(5), Evidence.of(new CommandResult(7, 32)));
-        Entry entry = new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), leave))));
+        Entry entry = entryOf(leave);
 
         assertThat(hex(TestCluster.bytes(entry))).matches(".*1d016e01670161.*" + "0000000000000007.*0000000000000020");
         assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
@@ -235,30 +308,6 @@ class GoldenFormatTest {
         assertThat(FormatLevel.of(new Command.Leave(group, "a", OptionalLong.of(5)))
                         .number())
                 .isEqualTo(1);
-    }
-
-    @Test
-    void limitsAndDeletionsOfNamespacesHaveTheirBytes() {
-        Command put = new Command.PutLimits(true, List.of(new LimitSetting("n", NamespaceLimit.SHARDS, 5)));
-        Entry entry = new Entry(
-                "l",
-                0,
-                new Batch(
-                        0,
-                        0,
-                        0,
-                        List.of(
-                                new Request(Optional.empty(), put),
-                                new Request(Optional.empty(), new Command.DeleteNamespace("n", true)))));
-        String limits = "01" + "01" + "016e" + "03" + "0000000000000005";
-        TestCluster cluster = new TestCluster();
-        cluster.apply(put);
-
-        assertThat(hex(TestCluster.bytes(entry))).endsWith("1b" + limits + "00" + "1c" + "016e" + "01");
-        assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
-        assertThat(hex(cluster.snapshot())).matches("474d534e41500009.*" + limits + ".{16}");
-        assertThat(hex(ResultCodec.encode(List.of(new Result.Refused(Result.Refusal.NAMESPACE_NOT_EMPTY, 1)))))
-                .isEqualTo("01071f0000000000000001");
     }
 
     @Test
