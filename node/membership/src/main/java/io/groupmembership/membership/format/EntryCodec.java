@@ -48,7 +48,60 @@ public final class EntryCodec {
     private static final int FIGURE_BYTES = 4 * Evidence.MAX_TEXT;
     private static final int HASH_KEY_DIGITS = 32;
 
-    /** A policy has the number of one of these, plus their count if it preempts, and twice that if it outlasts. */
+    // tags of commands
+    private static final int JOIN = 1;
+    private static final int LEAVE = 2;
+    private static final int REMOVE = 3;
+    private static final int PUT_POLICY = 4;
+    private static final int KV_PUT = 5;
+    private static final int KV_DELETE = 6;
+    private static final int NODE_UP = 7;
+    private static final int NODE_DOWN = 8;
+    private static final int RECOVER = 9;
+    private static final int TICK = 10;
+    private static final int ASSIGN = 11;
+    private static final int REVOKE = 12;
+    private static final int WITHDRAW = 13;
+    private static final int AMEND = 14;
+    private static final int RECOVER_WITH_NEW_TOKENS = 15;
+    private static final int JOIN_WITH_KEEP = 16;
+    private static final int REJOIN = 17;
+    private static final int DELETE_GROUP = 18;
+    private static final int IF_LEADER = 19;
+    private static final int PUT_POLICY_WITH_SEATS = 20;
+    private static final int CONDEMN = 21;
+    private static final int PUT_SHARDS = 22;
+    private static final int MOVE_SHARDS = 23;
+    private static final int REPORT_SHARDS = 24;
+    private static final int IF_OWNER = 25;
+    private static final int MOVE_SEATS = 26;
+    private static final int PUT_LIMITS = 27;
+    private static final int DELETE_NAMESPACE = 28;
+    private static final int LEAVE_WITH_EVIDENCE = 29;
+    private static final int REPORT_SHARDS_WITH_FAILURES = 30;
+    private static final int MOVE_LEAD = 31;
+
+    // tags of amendments
+    private static final int DRAINED = 0;
+    private static final int READY = 1;
+    private static final int LEADS = 2;
+    private static final int DESCRIBED = 3;
+    private static final int GIVES_UP = 4;
+    private static final int LASTING = 5;
+    private static final int KEEPS_DRAIN = 6;
+
+    // tags of conditions
+    private static final int ALWAYS = 0;
+    private static final int ABSENT = 1;
+    private static final int PRESENT = 2;
+    private static final int VERSION_IS = 3;
+    private static final int VERSION_IS_NOT = 4;
+
+    // A policy's kind is the ordinal of its seats plus these. There is no room for a fourth value of Seats.
+    private static final int PREEMPTS = 3;
+    private static final int OUTLASTS = 6;
+    private static final int MAX_POLICY_KIND = 11;
+
     private static final GroupPolicy.Seats[] SEATS = GroupPolicy.Seats.values();
 
     private EntryCodec() {}
@@ -117,7 +170,7 @@ public final class EntryCodec {
         switch (command) {
             case Command.Join(GroupKey group, List<Command.Joiner> joiners) -> {
                 boolean keeps = joiners.stream().anyMatch(Command.Joiner::keep);
-                write(out.putByte(keeps ? 16 : 1), group);
+                write(out.putByte(keeps ? JOIN_WITH_KEEP : JOIN), group);
                 out.putSize(joiners.size(), Limits.BATCH_MEMBERS);
                 for (Command.Joiner joiner : joiners) {
                     out.putBytes(joiner.spec().packed());
@@ -128,13 +181,13 @@ public final class EntryCodec {
                 }
             }
             case Command.Rejoin(GroupKey group, MemberSpec probed) -> {
-                write(out.putByte(17), group);
+                write(out.putByte(REJOIN), group);
                 out.putBytes(probed.packed());
             }
-            case Command.DeleteGroup(GroupKey group) -> write(out.putByte(18), group);
+            case Command.DeleteGroup(GroupKey group) -> write(out.putByte(DELETE_GROUP), group);
             case Command.Leave(GroupKey group, String memberId, OptionalLong incarnation, Evidence evidence) -> {
                 boolean hasEvidence = !evidence.equals(Evidence.NONE);
-                write(out.putByte(hasEvidence ? 29 : 2), group);
+                write(out.putByte(hasEvidence ? LEAVE_WITH_EVIDENCE : LEAVE), group);
                 out.putString(memberId, TEXT_BYTES);
                 write(out, incarnation);
                 if (hasEvidence) {
@@ -142,43 +195,45 @@ public final class EntryCodec {
                 }
             }
             case Command.Remove(List<Command.Target> targets) -> {
-                out.putByte(3).putSize(targets.size());
+                out.putByte(REMOVE).putSize(targets.size());
                 targets.forEach(target -> write(out, target));
             }
             case Command.PutPolicy(GroupKey group, GroupPolicy policy) -> {
                 boolean withSeats = policy.seats() != GroupPolicy.Seats.ONE || policy.preempts() || policy.outlasts();
-                write(out.putByte(withSeats ? 20 : 4), group);
+                write(out.putByte(withSeats ? PUT_POLICY_WITH_SEATS : PUT_POLICY), group);
                 write(out, policy, withSeats);
             }
             case Command.Condemn(List<Command.Condemned> members) -> {
-                out.putByte(21).putSize(members.size(), Command.Condemn.MAX_MEMBERS);
+                out.putByte(CONDEMN).putSize(members.size(), Command.Condemn.MAX_MEMBERS);
                 members.forEach(member -> {
                     write(out, member.group());
                     out.putString(member.memberId(), TEXT_BYTES).putLong(member.incarnation());
                 });
             }
             case Command.KvPut(String key, byte[] value, KvCondition condition) -> {
-                out.putByte(5).putString(key, TEXT_BYTES).putBytes(value, Limits.VALUE_BYTES);
+                out.putByte(KV_PUT).putString(key, TEXT_BYTES).putBytes(value, Limits.VALUE_BYTES);
                 write(out, condition);
             }
             case Command.KvDelete(String key, KvCondition condition) -> {
-                out.putByte(6).putString(key, TEXT_BYTES);
+                out.putByte(KV_DELETE).putString(key, TEXT_BYTES);
                 write(out, condition);
             }
             case Command.IfLeader(GroupKey group, long token, Command.KvWrite write) -> {
-                write(out.putByte(19), group);
+                write(out.putByte(IF_LEADER), group);
                 write(out.putLong(token), write);
             }
             case Command.PutShards(GroupKey group, int count) -> {
-                write(out.putByte(22), group);
+                write(out.putByte(PUT_SHARDS), group);
                 out.putSize(count, Limits.SHARDS);
             }
             case Command.MoveShards(GroupKey group, List<Command.Move> moves) -> {
-                write(out.putByte(23), group);
+                write(out.putByte(MOVE_SHARDS), group);
                 ShardCodec.writeMoves(out, moves);
             }
             case Command.ReportShards report -> {
-                write(out.putByte(report.failures().isPresent() ? 30 : 24), report.group());
+                write(
+                        out.putByte(report.failures().isPresent() ? REPORT_SHARDS_WITH_FAILURES : REPORT_SHARDS),
+                        report.group());
                 out.putString(report.memberId(), TEXT_BYTES)
                         .putLong(report.incarnation())
                         .putSize(report.capacity(), Limits.SHARDS);
@@ -186,31 +241,31 @@ public final class EntryCodec {
                 report.failures().ifPresent(failures -> ShardCodec.writeFailures(out, failures));
             }
             case Command.IfOwner(GroupKey group, Grant grant, Command.KvWrite write) -> {
-                write(out.putByte(25), group);
+                write(out.putByte(IF_OWNER), group);
                 write(ShardCodec.write(out, grant), write);
             }
             case Command.NodeUp(String nodeId, String address, String udpAddress, String hashKey) -> {
                 if (!isHashKey(hashKey.getBytes(StandardCharsets.UTF_8))) {
                     throw new IllegalArgumentException("not a hash key: " + hashKey);
                 }
-                out.putByte(7)
+                out.putByte(NODE_UP)
                         .putString(nodeId, TEXT_BYTES)
                         .putString(address, TEXT_BYTES)
                         .putString(udpAddress, TEXT_BYTES)
                         .putString(hashKey);
             }
             case Command.NodeDown(String nodeId, int liveness) ->
-                out.putByte(8).putString(nodeId, TEXT_BYTES).putSize(liveness);
+                out.putByte(NODE_DOWN).putString(nodeId, TEXT_BYTES).putSize(liveness);
             case Command.Recover(long recoveryEpoch, long provenIncarnation, boolean renewsTokens) ->
-                out.putByte(renewsTokens ? 15 : 9)
+                out.putByte(renewsTokens ? RECOVER_WITH_NEW_TOKENS : RECOVER)
                         .putSize(Math.toIntExact(recoveryEpoch), Command.Recover.MAX_EPOCH)
                         .putLong(provenIncarnation);
             case Command.Tick(List<Command.Beat> beats) -> {
-                out.putByte(10).putSize(beats.size(), NodeRecord.MAX_NODES);
+                out.putByte(TICK).putSize(beats.size(), NodeRecord.MAX_NODES);
                 beats.forEach(beat -> write(out, beat));
             }
             case Command.Assign(List<Command.Assignment> assignments) -> {
-                out.putByte(11).putSize(assignments.size());
+                out.putByte(ASSIGN).putSize(assignments.size());
                 assignments.forEach(assignment -> {
                     write(out, assignment.group());
                     out.putString(assignment.memberId(), TEXT_BYTES)
@@ -221,7 +276,7 @@ public final class EntryCodec {
                 });
             }
             case Command.MoveSeats(List<Command.SeatMove> moves) -> {
-                out.putByte(26).putSize(moves.size());
+                out.putByte(MOVE_SEATS).putSize(moves.size());
                 moves.forEach(move -> {
                     write(out, move.group());
                     out.putString(move.memberId(), TEXT_BYTES)
@@ -232,23 +287,23 @@ public final class EntryCodec {
                 });
             }
             case Command.MoveLead(GroupKey group, long token, String memberId, long incarnation, boolean now) -> {
-                write(out.putByte(31), group);
+                write(out.putByte(MOVE_LEAD), group);
                 out.putLong(token)
                         .putString(memberId, TEXT_BYTES)
                         .putLong(incarnation)
                         .putBoolean(now);
             }
             case Command.PutLimits(boolean whole, List<LimitSetting> settings) ->
-                LimitCodec.write(out.putByte(27).putBoolean(whole), settings);
+                LimitCodec.write(out.putByte(PUT_LIMITS).putBoolean(whole), settings);
             case Command.DeleteNamespace(String namespace, boolean evicts) ->
-                out.putByte(28).putString(namespace, TEXT_BYTES).putBoolean(evicts);
+                out.putByte(DELETE_NAMESPACE).putString(namespace, TEXT_BYTES).putBoolean(evicts);
             case Command.Revoke(GroupKey group, String memberId, OptionalLong incarnation) -> {
-                write(out.putByte(12), group);
+                write(out.putByte(REVOKE), group);
                 out.putString(memberId, TEXT_BYTES);
                 write(out, incarnation);
             }
             case Command.Withdraw(GroupKey group, String memberId, UUID instance) -> {
-                write(out.putByte(13), group);
+                write(out.putByte(WITHDRAW), group);
                 out.putString(memberId, TEXT_BYTES)
                         .putLong(instance.getMostSignificantBits())
                         .putLong(instance.getLeastSignificantBits());
@@ -258,7 +313,7 @@ public final class EntryCodec {
                     String memberId,
                     OptionalLong incarnation,
                     List<Command.Amendment> amendments) -> {
-                write(out.putByte(14), group);
+                write(out.putByte(AMEND), group);
                 out.putString(memberId, TEXT_BYTES);
                 write(out, incarnation);
                 out.putSize(amendments.size(), MAX_AMENDMENTS);
@@ -269,14 +324,15 @@ public final class EntryCodec {
 
     private static void write(WireWriter out, Command.Amendment amendment) {
         switch (amendment) {
-            case Command.Amendment.Drained(boolean drained) -> out.putByte(0).putBoolean(drained);
-            case Command.Amendment.Ready(boolean ready) -> out.putByte(1).putBoolean(ready);
-            case Command.Amendment.Leads(boolean willing) -> out.putByte(2).putBoolean(willing);
-            case Command.Amendment.GivesUp(long token) -> out.putByte(4).putLong(token);
-            case Command.Amendment.Lasting() -> out.putByte(5);
-            case Command.Amendment.KeepsDrain() -> out.putByte(6);
+            case Command.Amendment.Drained(boolean drained) ->
+                out.putByte(DRAINED).putBoolean(drained);
+            case Command.Amendment.Ready(boolean ready) -> out.putByte(READY).putBoolean(ready);
+            case Command.Amendment.Leads(boolean willing) -> out.putByte(LEADS).putBoolean(willing);
+            case Command.Amendment.GivesUp(long token) -> out.putByte(GIVES_UP).putLong(token);
+            case Command.Amendment.Lasting() -> out.putByte(LASTING);
+            case Command.Amendment.KeepsDrain() -> out.putByte(KEEPS_DRAIN);
             case Command.Amendment.Described(Map<String, String> metadata) -> {
-                out.putByte(3).putSize(metadata.size(), Limits.METADATA_BYTES);
+                out.putByte(DESCRIBED).putSize(metadata.size(), Limits.METADATA_BYTES);
                 new TreeMap<>(metadata)
                         .forEach((key, value) ->
                                 out.putString(key, MemberSpec.MAX_BYTES).putString(value, MemberSpec.MAX_BYTES));
@@ -287,13 +343,13 @@ public final class EntryCodec {
     private static Command.Amendment readAmendment(WireReader in) {
         int tag = in.getByte();
         return switch (tag) {
-            case 0 -> new Command.Amendment.Drained(in.getBoolean());
-            case 1 -> new Command.Amendment.Ready(in.getBoolean());
-            case 2 -> new Command.Amendment.Leads(in.getBoolean());
-            case 3 -> new Command.Amendment.Described(MemberSpec.readMetadata(in));
-            case 4 -> new Command.Amendment.GivesUp(in.getLong());
-            case 5 -> new Command.Amendment.Lasting();
-            case 6 -> new Command.Amendment.KeepsDrain();
+            case DRAINED -> new Command.Amendment.Drained(in.getBoolean());
+            case READY -> new Command.Amendment.Ready(in.getBoolean());
+            case LEADS -> new Command.Amendment.Leads(in.getBoolean());
+            case DESCRIBED -> new Command.Amendment.Described(MemberSpec.readMetadata(in));
+            case GIVES_UP -> new Command.Amendment.GivesUp(in.getLong());
+            case LASTING -> new Command.Amendment.Lasting();
+            case KEEPS_DRAIN -> new Command.Amendment.KeepsDrain();
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
     }
@@ -301,7 +357,7 @@ public final class EntryCodec {
     private static Command readCommand(WireReader in) {
         int tag = in.getByte();
         return switch (tag) {
-            case 1, 16 -> {
+            case JOIN, JOIN_WITH_KEEP -> {
                 GroupKey group = readGroup(in);
                 int count = in.getSize(Limits.BATCH_MEMBERS);
                 List<Command.Joiner> joiners = new ArrayList<>(count);
@@ -309,17 +365,17 @@ public final class EntryCodec {
                     joiners.add(new Command.Joiner(
                             MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)),
                             readOptionalLong(in),
-                            tag == 16 && in.getBoolean()));
+                            tag == JOIN_WITH_KEEP && in.getBoolean()));
                 }
                 yield new Command.Join(group, joiners);
             }
-            case 2, 29 ->
+            case LEAVE, LEAVE_WITH_EVIDENCE ->
                 new Command.Leave(
                         readGroup(in),
                         in.getString(TEXT_BYTES),
                         readOptionalLong(in),
-                        tag == 2 ? Evidence.NONE : readEvidence(in));
-            case 3 -> {
+                        tag == LEAVE ? Evidence.NONE : readEvidence(in));
+            case REMOVE -> {
                 int count = in.getSize(Integer.MAX_VALUE);
                 List<Command.Target> targets = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
@@ -327,14 +383,17 @@ public final class EntryCodec {
                 }
                 yield new Command.Remove(targets);
             }
-            case 4, 20 -> new Command.PutPolicy(readGroup(in), readPolicy(in, tag == 20));
-            case 5, 6 -> readKvWrite(in, tag);
-            case 7 ->
+            case PUT_POLICY, PUT_POLICY_WITH_SEATS ->
+                new Command.PutPolicy(readGroup(in), readPolicy(in, tag == PUT_POLICY_WITH_SEATS));
+            case KV_PUT, KV_DELETE -> readKvWrite(in, tag);
+            case NODE_UP ->
                 new Command.NodeUp(
                         in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), in.getString(TEXT_BYTES), readHashKey(in));
-            case 8 -> new Command.NodeDown(in.getString(TEXT_BYTES), in.getSize(Integer.MAX_VALUE));
-            case 9, 15 -> new Command.Recover(in.getSize(Command.Recover.MAX_EPOCH), in.getLong(), tag == 15);
-            case 10 -> {
+            case NODE_DOWN -> new Command.NodeDown(in.getString(TEXT_BYTES), in.getSize(Integer.MAX_VALUE));
+            case RECOVER, RECOVER_WITH_NEW_TOKENS ->
+                new Command.Recover(
+                        in.getSize(Command.Recover.MAX_EPOCH), in.getLong(), tag == RECOVER_WITH_NEW_TOKENS);
+            case TICK -> {
                 int count = in.getSize(NodeRecord.MAX_NODES);
                 List<Command.Beat> beats = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
@@ -342,7 +401,7 @@ public final class EntryCodec {
                 }
                 yield new Command.Tick(beats);
             }
-            case 11 -> {
+            case ASSIGN -> {
                 int count = in.getSize(Integer.MAX_VALUE);
                 List<Command.Assignment> assignments = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
@@ -356,10 +415,10 @@ public final class EntryCodec {
                 }
                 yield new Command.Assign(assignments);
             }
-            case 12 -> new Command.Revoke(readGroup(in), in.getString(TEXT_BYTES), readOptionalLong(in));
-            case 13 ->
+            case REVOKE -> new Command.Revoke(readGroup(in), in.getString(TEXT_BYTES), readOptionalLong(in));
+            case WITHDRAW ->
                 new Command.Withdraw(readGroup(in), in.getString(TEXT_BYTES), new UUID(in.getLong(), in.getLong()));
-            case 14 -> {
+            case AMEND -> {
                 GroupKey group = readGroup(in);
                 String memberId = in.getString(TEXT_BYTES);
                 OptionalLong incarnation = readOptionalLong(in);
@@ -369,25 +428,26 @@ public final class EntryCodec {
                 }
                 yield new Command.Amend(group, memberId, incarnation, amendments);
             }
-            case 17 -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
-            case 18 -> new Command.DeleteGroup(readGroup(in));
-            case 19 -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
-            case 21 -> {
+            case REJOIN -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
+            case DELETE_GROUP -> new Command.DeleteGroup(readGroup(in));
+            case IF_LEADER -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
+            case CONDEMN -> {
                 List<Command.Condemned> members = new ArrayList<>();
                 for (int left = in.getSize(Command.Condemn.MAX_MEMBERS); left > 0; left--) {
                     members.add(new Command.Condemned(readGroup(in), in.getString(TEXT_BYTES), in.getLong()));
                 }
                 yield new Command.Condemn(members);
             }
-            case 22 -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
-            case 23 -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
-            case 24 -> readReport(in, false);
-            case 30 -> readReport(in, true);
-            case 25 -> new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
-            case 26 -> readSeatMoves(in);
-            case 27 -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
-            case 28 -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
-            case 31 ->
+            case PUT_SHARDS -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
+            case MOVE_SHARDS -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
+            case REPORT_SHARDS -> readReport(in, false);
+            case REPORT_SHARDS_WITH_FAILURES -> readReport(in, true);
+            case IF_OWNER ->
+                new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
+            case MOVE_SEATS -> readSeatMoves(in);
+            case PUT_LIMITS -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
+            case DELETE_NAMESPACE -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
+            case MOVE_LEAD ->
                 new Command.MoveLead(
                         readGroup(in), in.getLong(), in.getString(TEXT_BYTES), in.getLong(), in.getBoolean());
             default -> throw new CorruptDataException("unknown tag of a command: " + tag);
@@ -420,8 +480,9 @@ public final class EntryCodec {
 
     private static Command.KvWrite readKvWrite(WireReader in, int tag) {
         return switch (tag) {
-            case 5 -> new Command.KvPut(in.getString(TEXT_BYTES), in.getBytes(Limits.VALUE_BYTES), readCondition(in));
-            case 6 -> new Command.KvDelete(in.getString(TEXT_BYTES), readCondition(in));
+            case KV_PUT ->
+                new Command.KvPut(in.getString(TEXT_BYTES), in.getBytes(Limits.VALUE_BYTES), readCondition(in));
+            case KV_DELETE -> new Command.KvDelete(in.getString(TEXT_BYTES), readCondition(in));
             default -> throw new CorruptDataException("unknown tag of a write: " + tag);
         };
     }
@@ -472,8 +533,8 @@ public final class EntryCodec {
                 .putSize(policy.misses(), GroupPolicy.MAX_MISSES)
                 .putSize(policy.maxMembers(), Limits.MAX_MEMBERS);
         if (withSeats) {
-            out.putByte(policy.seats().ordinal()
-                    + SEATS.length * ((policy.preempts() ? 1 : 0) + (policy.outlasts() ? 2 : 0)));
+            out.putByte(
+                    policy.seats().ordinal() + (policy.preempts() ? PREEMPTS : 0) + (policy.outlasts() ? OUTLASTS : 0));
         }
         if (policy.outlasts()) {
             out.putSize((int) policy.outlastMillis(), (int) GroupPolicy.MAX_OUTLAST_MILLIS);
@@ -487,15 +548,10 @@ public final class EntryCodec {
         }
         int misses = in.getSize(GroupPolicy.MAX_MISSES);
         int maxMembers = in.getSize(Limits.MAX_MEMBERS);
-        int kind = withSeats ? in.getSize(4 * SEATS.length - 1) : 0;
-        int outlastMillis = kind >= 2 * SEATS.length ? in.getSize((int) GroupPolicy.MAX_OUTLAST_MILLIS) : 0;
+        int kind = withSeats ? in.getSize(MAX_POLICY_KIND) : 0;
+        int outlastMillis = kind >= OUTLASTS ? in.getSize((int) GroupPolicy.MAX_OUTLAST_MILLIS) : 0;
         return new GroupPolicy(
-                intervalMillis,
-                misses,
-                maxMembers,
-                SEATS[kind % SEATS.length],
-                kind / SEATS.length % 2 == 1,
-                outlastMillis);
+                intervalMillis, misses, maxMembers, SEATS[kind % PREEMPTS], kind % OUTLASTS >= PREEMPTS, outlastMillis);
     }
 
     private static boolean isInterval(long millis) {
@@ -559,22 +615,23 @@ public final class EntryCodec {
 
     private static void write(WireWriter out, KvCondition condition) {
         switch (condition) {
-            case KvCondition.Always() -> out.putByte(0);
-            case KvCondition.Absent() -> out.putByte(1);
-            case KvCondition.Present() -> out.putByte(2);
-            case KvCondition.VersionIs(long version) -> out.putByte(3).putLong(version);
-            case KvCondition.VersionIsNot(long version) -> out.putByte(4).putLong(version);
+            case KvCondition.Always() -> out.putByte(ALWAYS);
+            case KvCondition.Absent() -> out.putByte(ABSENT);
+            case KvCondition.Present() -> out.putByte(PRESENT);
+            case KvCondition.VersionIs(long version) -> out.putByte(VERSION_IS).putLong(version);
+            case KvCondition.VersionIsNot(long version) ->
+                out.putByte(VERSION_IS_NOT).putLong(version);
         }
     }
 
     private static KvCondition readCondition(WireReader in) {
         int tag = in.getByte();
         return switch (tag) {
-            case 0 -> new KvCondition.Always();
-            case 1 -> new KvCondition.Absent();
-            case 2 -> new KvCondition.Present();
-            case 3 -> new KvCondition.VersionIs(in.getLong());
-            case 4 -> new KvCondition.VersionIsNot(in.getLong());
+            case ALWAYS -> new KvCondition.Always();
+            case ABSENT -> new KvCondition.Absent();
+            case PRESENT -> new KvCondition.Present();
+            case VERSION_IS -> new KvCondition.VersionIs(in.getLong());
+            case VERSION_IS_NOT -> new KvCondition.VersionIsNot(in.getLong());
             default -> throw new CorruptDataException("unknown tag of a condition: " + tag);
         };
     }

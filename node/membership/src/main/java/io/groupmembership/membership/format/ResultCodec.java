@@ -14,8 +14,18 @@ import java.util.List;
 public final class ResultCodec {
     private static final int NODE_ID_BYTES = 4 * Limits.MEMBER_ID_CHARACTERS;
 
+    // tags of results
     private static final int JOINS = 1;
+    private static final int JOINED = 2;
+    private static final int LEFT = 3;
+    private static final int REMOVED = 4;
+    private static final int DONE = 5;
+    private static final int WRITTEN = 6;
+    private static final int REFUSED = 7;
+    private static final int REVOKED = 8;
+    private static final int AMENDED = 9;
 
+    // flags of a LeadEligibility
     private static final int DRAINED = 1;
 
     /** Set only from format level 8 on. */
@@ -80,7 +90,7 @@ public final class ResultCodec {
                     String monitor,
                     long intervalMillis,
                     int misses) ->
-                out.putByte(2)
+                out.putByte(JOINED)
                         .putBoolean(created)
                         .putLong(incarnation)
                         .putLong(view)
@@ -88,16 +98,16 @@ public final class ResultCodec {
                         .putLong(intervalMillis)
                         .putSize(misses);
             case Result.Left(long incarnation, long view) ->
-                out.putByte(3).putLong(incarnation).putLong(view);
-            case Result.Removed(int members) -> out.putByte(4).putSize(members);
-            case Result.Done() -> out.putByte(5);
+                out.putByte(LEFT).putLong(incarnation).putLong(view);
+            case Result.Removed(int members) -> out.putByte(REMOVED).putSize(members);
+            case Result.Done() -> out.putByte(DONE);
             case Result.Written(long version, boolean created) ->
-                out.putByte(6).putLong(version).putBoolean(created);
+                out.putByte(WRITTEN).putLong(version).putBoolean(created);
             case Result.Refused(Refusal reason, long number) ->
-                out.putByte(7).putSize(reason.ordinal()).putLong(number);
-            case Result.Revoked(long incarnation) -> out.putByte(8).putLong(incarnation);
+                out.putByte(REFUSED).putSize(reason.ordinal()).putLong(number);
+            case Result.Revoked(long incarnation) -> out.putByte(REVOKED).putLong(incarnation);
             case Result.Amended(long incarnation, long view, LeadEligibility leading) -> {
-                out.putByte(9).putLong(incarnation).putLong(view);
+                out.putByte(AMENDED).putLong(incarnation).putLong(view);
                 writeLeading(out, leading);
             }
         }
@@ -110,7 +120,7 @@ public final class ResultCodec {
 
     private static Result read(WireReader in, int tag) {
         return switch (tag) {
-            case 2 ->
+            case JOINED ->
                 new Result.Joined(
                         in.getBoolean(),
                         in.getLong(),
@@ -118,13 +128,13 @@ public final class ResultCodec {
                         in.getString(NODE_ID_BYTES),
                         in.getLong(),
                         in.getSize(Integer.MAX_VALUE));
-            case 3 -> new Result.Left(in.getLong(), in.getLong());
-            case 4 -> new Result.Removed(in.getSize(Integer.MAX_VALUE));
-            case 5 -> new Result.Done();
-            case 6 -> new Result.Written(in.getLong(), in.getBoolean());
-            case 7 -> new Result.Refused(Refusal.values()[in.getSize(Refusal.values().length - 1)], in.getLong());
-            case 8 -> new Result.Revoked(in.getLong());
-            case 9 -> new Result.Amended(in.getLong(), in.getLong(), readLeading(in));
+            case LEFT -> new Result.Left(in.getLong(), in.getLong());
+            case REMOVED -> new Result.Removed(in.getSize(Integer.MAX_VALUE));
+            case DONE -> new Result.Done();
+            case WRITTEN -> new Result.Written(in.getLong(), in.getBoolean());
+            case REFUSED -> new Result.Refused(Refusal.values()[in.getSize(Refusal.values().length - 1)], in.getLong());
+            case REVOKED -> new Result.Revoked(in.getLong());
+            case AMENDED -> new Result.Amended(in.getLong(), in.getLong(), readLeading(in));
             default -> throw new CorruptDataException("unknown tag of a result: " + tag);
         };
     }
