@@ -107,7 +107,7 @@ class ImagesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "operator", "sidecar"})
-    void theCacheIsUsedInAContainer(String image) throws IOException, InterruptedException {
+    void theCacheIsUsedInAContainerAndHasNoMachineCode(String image) throws IOException, InterruptedException {
         ImageTar read = read(image);
         assumeTrue(read.names().contains(CACHE), "built without a cache");
         assumeTrue(DockerEngine.isThere(), "no Docker engine");
@@ -121,6 +121,10 @@ class ImagesIT {
 
         assertThat(used.status()).as(used.output()).isZero();
         assertThat(unfit.status()).as(unfit.output()).isNotZero();
+
+        // the JVM looks for code only if it may use it
+        Ended probed = version(loaded, List.of("-XX:+AOTAdapterCaching", "-Xlog:aot+codecache+init"), jar);
+        assertThat(probed.output()).contains("AOT Code Cache is empty");
     }
 
     private static Ended version(String image, List<String> options, String jar)

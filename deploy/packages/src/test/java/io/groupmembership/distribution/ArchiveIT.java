@@ -91,7 +91,7 @@ final class ArchiveIT {
         "cli/agent.jar, cli/agent.aot, cli/agent-jvm.args",
         "node/quarkus-run.jar, node/app.aot, node/jvm.args"
     })
-    void theCachesFitWhereverItIsUnpacked(String jar, String cache, String arguments)
+    void theCachesFitWhereverItIsUnpackedAndHaveNoMachineCode(String jar, String cache, String arguments)
             throws IOException, InterruptedException {
         Path lib = installation().lib();
         assumeTrue(Files.exists(lib.resolve(cache)), "built without a cache");
@@ -102,11 +102,15 @@ final class ArchiveIT {
                         lib.resolve("java/bin/java").toString(),
                         "@" + lib.resolve(arguments),
                         "-XX:AOTMode=on",
+                        // the JVM looks for code only if it may use it
+                        "-XX:+AOTAdapterCaching",
+                        "-Xlog:aot+codecache+init",
                         "-XX:AOTCache=" + lib.resolve(cache),
                         "-cp",
                         lib.resolve(jar).toString(),
                         "-version"));
 
         assertThat(version.status()).as(version.output()).isZero();
+        assertThat(version.output()).contains("AOT Code Cache is empty");
     }
 }
