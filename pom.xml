@@ -73,6 +73,7 @@
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire.version>3.5.4</surefire.version>
     <enforcer.version>3.6.2</enforcer.version>
+    <clean-plugin.version>3.4.1</clean-plugin.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
@@ -223,6 +224,21 @@
                 <requireJavaVersion><version>[25,)</version><message>Run Maven on JDK 25 or newer, or use ./gm, which finds one.</message></requireJavaVersion>
                 <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- target/lib is shipped whole, so it must not keep the jars of earlier versions -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>${clean-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>stale-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/lib</directory></fileset></filesets>
             </configuration>
           </execution>
         </executions>
