@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-client</artifactId></dependency>
     <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -156,7 +156,9 @@ public final class GmCommand implements Callable<Integer> {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("build", () -> elsewhere(invocation, "build", "Build now, even if nothing has changed."));
         commands.put("docs", () -> elsewhere(invocation, "docs", "Build the manual as a site with search."));
-        commands.put("test", () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast | --all] [suite]."));
+        commands.put(
+                "test",
+                () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast | --rest | --all] [suite]."));
         commands.put(
                 "simulate",
                 () -> elsewhere(

@@ -8,6 +8,7 @@ import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The agent as a process of its own, with real signals and real commands. */
 @Tag("slow")
+@Needs("cc")
 class AgentProcessTest extends AgentProcesses {
     @Test
     void anAgentAnswersHeartbeatsServesItsStateAndLeavesOnSigterm() throws Exception {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a leader's command is stopped, and what it gets from the agent. */
 @Tag("slow")
+@Needs("cc")
 class StopTest extends AgentProcesses {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String IDLE = "echo up; while :; do sleep 0.05 & wait; done 2>/dev/null";

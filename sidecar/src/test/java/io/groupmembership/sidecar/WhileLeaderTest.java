@@ -9,6 +9,7 @@ import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code --while-leader} and {@code --check}, with real commands and signals. */
 @Tag("slow")
+@Needs("cc")
 class WhileLeaderTest extends AgentProcesses {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String GIVE_UP = "{\"lead\":false,\"token\":17}";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 final class BackupCommandTest {
     private static final String SNAPSHOT = "what a cluster knows";
     private static final String BACKUP = backup();
@@ -166,7 +167,6 @@ final class BackupCommandTest {
 
     /** A slow download blocks the tunnel of kubectl, so probes would take it for dead, and replace it. */
     @Test
-    @Tag("slow")
     void onKubernetesThePortIsNotProbedDuringTheDownload() throws IOException {
         AtomicInteger probes = new AtomicInteger();
         try (CannedServer node = new CannedServer(exchange -> {

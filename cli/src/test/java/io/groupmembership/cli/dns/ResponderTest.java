@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,7 +238,6 @@ class ResponderTest {
     }
 
     @Test
-    @Tag("slow")
     void aResolverFallsBackToTcpAndOtherClientsGetNothing() throws IOException {
         grow(100);
         InetSocketAddress place = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), FreePorts.next());

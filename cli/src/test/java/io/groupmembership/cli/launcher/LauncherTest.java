@@ -2,97 +2,26 @@ package io.groupmembership.cli.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher in a repository, with a JDK and with a Maven that are all made up, and that say what they were asked. */
-final class LauncherTest {
-    private static final List<String> TOOLS = List.of(
-            "awk",
-            "cat",
-            "chmod",
-            "curl",
-            "find",
-            "grep",
-            "gzip",
-            "iconv",
-            "mkdir",
-            "mktemp",
-            "mv",
-            "readlink",
-            "rm",
-            "sha256sum",
-            "sleep",
-            "sort",
-            "tail",
-            "tar",
-            "touch",
-            "uname",
-            "xargs");
-    private static final String CLI_JAR = "cli/target/groupmembership-cli.jar";
-    private static final String BENCH_JAR = "cli/bench/target/groupmembership-bench.jar";
-    private static final String AGENT_JAR = "sidecar/target/groupmembership-sidecar.jar";
-    private static final String NODE_JAR = "node/target/quarkus-app/quarkus-run.jar";
-
-    @TempDir
-    private Path directory = Path.of("");
-
-    private Path home = directory;
-    private Path bin = directory;
-    private Path jdk = directory;
-    private final Map<String, String> environment = new TreeMap<>();
-
-    private record Run(int exitCode, String out, String err) {}
-
+/** The script {@code gm} finds its tools, builds when needed, and starts the right program. */
+@Needs("curl")
+final class LauncherTest extends FakeRepository {
     @BeforeEach
-    void aRepositoryAJdkAndMaven() throws IOException {
-        home = Files.createDirectories(directory.resolve("repository"));
-        Files.createDirectories(home.resolve("deploy/scripts"));
-        for (String script : List.of(
-                "gm",
-                "deploy/scripts/gm-run",
-                "deploy/scripts/gm-dev",
-                "deploy/scripts/gm-test",
-                "deploy/scripts/gm-soak",
-                "deploy/scripts/gm-package",
-                "deploy/scripts/gm-install")) {
-            Files.copy(Path.of("..", script), home.resolve(script));
-        }
-        Files.writeString(home.resolve("pom.xml"), "<project/>");
-        for (String module :
-                List.of("libs/protocol", "sidecar/rules", "node/membership", "node", "sidecar", "cli", "cli/bench")) {
-            Files.createDirectories(home.resolve(module).resolve("src/main"));
-            Files.writeString(home.resolve(module).resolve("pom.xml"), "<project/>");
-        }
-        bin = Files.createDirectories(directory.resolve("bin"));
-        for (String tool : TOOLS) {
-            Files.createSymbolicLink(bin.resolve(tool), found(tool));
-        }
-        jdk = jdk("jdk-25", "25.0.1");
-        program(bin.resolve("mvn"), maven("3.9.9", "exit 0"));
-        Path launcher = Files.createDirectories(home.resolve("sidecar/launcher"));
-        program(launcher.resolve("build"), "echo 'built the launcher' >&2; echo >\"$1\"; chmod +x \"$1\"");
-        program(bin.resolve("cc"), "exit 0");
-        environment.put("PATH", bin.toString());
-        environment.put("HOME", directory.toString());
-        environment.put("GM_JDK_DIRS", "");
-        environment.put("GM_JAVA_HOME", jdk.toString());
+    void provideCurl() throws IOException {
+        Files.createSymbolicLink(bin.resolve("curl"), found("curl"));
     }
 
     @Test
@@ -372,196 +301,13 @@ final class LauncherTest {
     }
 
     @Test
-    void theTestsThatRanAreCountedFromTheirReports() throws Exception {
-        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"5\" errors=\"0\" skipped=\"1\" failures=\"0\"")));
-        Run good = gm("test", "--fast", "cli");
-        assertThat(good.exitCode()).isZero();
-        assertThat(good.out().lines())
-                .contains("4 passed, 0 failed, 1 skipped")
-                .anyMatch(s -> s.startsWith("total time"));
-        assertThat(Files.readString(home.resolve("mvn.log")))
-                .contains("verify -DskipITs -DexcludedGroups=slow,long -Dquarkus.build.skip -pl cli -am");
-        assertThat(good.out()).contains("the slowest classes", "io.groupmembership.cli.SlowTest");
-    }
+    void theAdviceForAMissingCompilerInstallsIt() throws Exception {
+        Files.delete(bin.resolve("cc"));
+        aptGet("echo >" + bin + "/cc; chmod +x " + bin + "/cc");
 
-    @Test
-    void testsThatFailOrDoNotRunAtAllAreAFailure() throws Exception {
-        program(
-                bin.resolve("mvn"),
-                maven("3.9.9", reports("tests=\"5\" errors=\"1\" skipped=\"0\" failures=\"2\"") + "; exit 1"));
-        Run failed = gm("test");
-        assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.out().lines()).contains("2 passed, 3 failed, 0 skipped");
-
-        program(bin.resolve("mvn"), maven("3.9.9", "rm -rf cli/target/surefire-reports"));
-        testClass("cli", "EmptyTest", "");
-        Run none = gm("test", "EmptyTest");
-        assertThat(none.exitCode()).isEqualTo(1);
-        assertThat(none.out().lines()).contains("0 passed, 0 failed, 0 skipped");
-        Run unknown = gm("test", "EmptyTest,NoSuchTest");
-        assertThat(unknown.exitCode()).isEqualTo(1);
-        assertThat(unknown.err()).contains("error: no test ran: is there a module or test class named NoSuchTest?");
-    }
-
-    private void testClass(String module, String name, String source) throws IOException {
-        Path classes = Files.createDirectories(home.resolve(module).resolve("src/test/java/io"));
-        Files.writeString(classes.resolve(name + ".java"), source);
-    }
-
-    private String lastBuild(String... arguments) throws IOException, InterruptedException {
-        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
-        Run run = gm(arguments);
-        assertThat(run.exitCode()).as(run.err()).isZero();
-        return Files.readAllLines(home.resolve("mvn.log")).getLast();
-    }
-
-    @Test
-    void aUnitTestBuildsOnlyItsModuleAndNoPackage() throws Exception {
-        testClass("cli", "TableTest", "");
-        testClass("node", "KvStoreTest", "");
-
-        assertThat(lastBuild("test", "TableTest")).contains(" test -pl cli -am -Dtest=TableTest ");
-        assertThat(lastBuild("test", "Kv*,TableTest#one"))
-                .contains(" -pl node,cli -am -Dtest=KvStoreTest,TableTest#one ");
-    }
-
-    @Test
-    void longClassesRunOnlyIfAskedForAndTheirPartsCoverThemAll() throws Exception {
-        String tag = "@Tag(\"long\")\n";
-        testClass("cli", "ATest", tag);
-        testClass("cli", "BTest", "");
-        testClass("cli", "CIT", tag);
-        testClass("node", "DIT", tag);
-
-        assertThat(lastBuild("test")).contains("-DexcludedGroups=long");
-        assertThat(lastBuild("test", "--all")).doesNotContain("-DexcludedGroups");
-        assertThat(lastBuild("test", "--long", "1/2"))
-                .contains(" verify -pl cli,node -am -Dtest=ATest ", "-Dit.test=DIT ");
-        assertThat(lastBuild("test", "--long", "2/2")).contains("-Dtest=NoTestOfThisName ", "-Dit.test=CIT ");
-        assertThat(gm("test", "--long", "2/2").out()).contains("to repeat it: ./gm test CIT");
-        assertThat(gm("test", "--long", "3/2").exitCode()).isEqualTo(2);
-    }
-
-    @Test
-    void aClassOfTheTierThatDidNotRunFailsTheLanding() throws Exception {
-        testClass("cli", "ForgottenTest", "");
-        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
-        environment.put("CI", "true");
-
-        Run run = gm("test");
-
-        assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(run.err()).contains("io.ForgottenTest did not run");
-    }
-
-    @Test
-    void theSimulatorIsBuiltOnceAndGivenItsOptions() throws Exception {
-        Files.createDirectories(home.resolve("node/membership/src/test"));
-
-        Run first = gm("simulate", "--seeds", "5");
-
-        assertThat(first.err()).contains("building the simulator");
-        assertThat(first.out())
-                .contains("membership/target/test-classes")
-                .contains("io.groupmembership.membership.simulation.Simulate --seeds 5");
-        assertThat(gm("simulate").err()).doesNotContain("building");
-    }
-
-    @Test
-    void aSoakIsTheLongTestsAndThenTheSimulator() throws Exception {
-        Files.createDirectories(home.resolve("node/membership/src/test"));
-        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"")));
-
-        for (String name : List.of("FleetFaultsIT", "ChaosIT", "GapIT", "ShardsIT", "ShardsSoak")) {
-            testClass("node", name, "");
-        }
-
-        Run soak = gm("soak", "--minutes", "7");
-
-        assertThat(soak.exitCode()).as(soak.err()).isZero();
-        assertThat(Files.readString(home.resolve("mvn.log")))
-                .contains("-Dgm.soak=true", "-Dit.test=FleetFaultsIT", "-Dit.test=ChaosIT", "-Dgm.minutes=7");
-        assertThat(soak.out()).contains("3 passed, 0 failed, 0 skipped").contains("--minutes 7");
-        assertThat(gm("soak", "simulator").out()).doesNotContain("passed").contains("--minutes 60");
-        assertThat(gm("soak", "gaps").exitCode()).isZero();
-        assertThat(Files.readString(home.resolve("mvn.log"))).contains("-Dit.test=GapIT");
-        assertThat(gm("soak", "shards").exitCode()).isZero();
-        assertThat(Files.readString(home.resolve("mvn.log"))).contains("-Dit.test=ShardsIT", "-Dit.test=ShardsSoak");
-        assertThat(gm("soak", "chaoss").exitCode()).isEqualTo(2);
-        assertThat(gm("soak", "--minutes", "x").err()).contains("--minutes: must be a number of minutes");
-    }
-
-    @Test
-    void anUnknownOptionOfTestIsWrongUsage() throws Exception {
-        assertThat(gm("test", "--quick").exitCode()).isEqualTo(2);
-    }
-
-    private Run gm(String... arguments) throws IOException, InterruptedException {
-        return run(home, home.resolve("gm").toString(), arguments);
-    }
-
-    private Run run(Path workingDirectory, String script, String... arguments)
-            throws IOException, InterruptedException {
-        Path out = directory.resolve("out.txt");
-        Path err = directory.resolve("err.txt");
-        List<String> command = Stream.concat(Stream.of(found("bash").toString(), script), Stream.of(arguments))
-                .toList();
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(workingDirectory.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile());
-        builder.environment().clear();
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        if (!process.waitFor(60, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new IOException("the launcher does not end");
-        }
-        return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
-    }
-
-    private long builds() throws IOException {
-        try (Stream<String> lines = Files.lines(home.resolve("mvn.log"))) {
-            return lines.filter(line -> line.contains(" package")).count();
-        }
-    }
-
-    /** A JDK whose java prints its arguments. */
-    private Path jdk(String name, String version) throws IOException {
-        Path place = Files.createDirectories(directory.resolve(name));
-        Files.createDirectories(place.resolve("bin"));
-        Files.writeString(place.resolve("release"), "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"" + version + "\"\n");
-        program(place.resolve("bin/java"), "echo \"$@\"");
-        program(place.resolve("bin/javac"), "exit 0");
-        return place;
-    }
-
-    /** A Maven that says its version, writes down what it was asked, makes the jars, and then does what is said. */
-    private String maven(String version, String then) {
-        return "case \"$*\" in *-v) echo 'Apache Maven " + version + " (x)'; exit 0;; esac\n"
-                + "echo \"$@\" >>" + home + "/mvn.log\n"
-                + "mkdir -p cli/target cli/bench/target sidecar/target node/target/quarkus-app\n"
-                + "touch " + CLI_JAR + " " + BENCH_JAR + " " + AGENT_JAR + " " + NODE_JAR + "\n" + then;
-    }
-
-    /** Later than what the launcher touched before, as files show it: their times may be 10 ms apart. */
-    private static String reports(String counts) {
-        return "sleep 0.03\nmkdir -p cli/target/surefire-reports\n"
-                + "printf 'io.groupmembership.cli.SlowTest\\t2000\\t1000\\n' >cli/target/class-times\n"
-                + "echo '<testsuite name=\"x\" " + counts
-                + ">' >cli/target/surefire-reports/TEST-x.xml";
-    }
-
-    private static void program(Path file, String script) throws IOException {
-        Files.writeString(file, "#!" + found("bash") + "\n" + script + "\n", StandardCharsets.UTF_8);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
-
-    private static Path found(String tool) {
-        return Stream.of("/usr/bin/", "/bin/", "/usr/local/bin/", "/opt/homebrew/bin/")
-                .map(place -> Path.of(place + tool))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no " + tool));
+        assertThat(gm("up").exitCode()).isZero();
+        assertThat(gm("join", "g", "--", "date").err()).contains("./gm up --yes");
+        assertThat(gm("up", "--yes").err()).contains("install gcc musl-tools with apt-get");
+        assertThat(gm("join", "g", "--", "date").err()).contains("built the launcher");
     }
 }

@@ -130,7 +130,6 @@ class AccessLimitsApiTest {
 
     /** The file is read every 10 s, and a stream asks every 30 s. */
     @Test
-    @Tag("slow")
     void aStreamEndsWhenItsRightIsWithdrawn() throws Exception {
         String policy = Files.readString(PolicyNode.file());
         String group = GROUP + "-watched";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.groupmembership.operator.certificate.UserCertificates.Named;
+import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
+@Needs("openssl")
 class UserCertificatesTest {
     private static final List<String> HOSTS = List.of("demo.shop.svc", "demo-0.demo-nodes.shop.svc");
     private static final String NAMES = "subjectAltName=DNS:demo.shop.svc,DNS:*.demo-nodes.shop.svc";

@@ -19,6 +19,7 @@ import io.groupmembership.sidecar.command.Child;
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Needs("cc")
 class ProbeTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final InetSocketAddress LOOPBACK = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

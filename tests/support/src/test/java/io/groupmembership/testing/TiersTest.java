@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -18,16 +19,26 @@ import org.junit.jupiter.api.Test;
 class TiersTest {
     private static final Pattern TEST = Pattern.compile(
             "^\\s+@(Test|ParameterizedTest|TestFactory|Property|Example|FuzzTest)\\b", Pattern.MULTILINE);
-    /** The rotation of long classes does not see the tag on a method. */
-    private static final Pattern STRAY_TAG =
-            Pattern.compile("^ *@Tag\\((?!\"(slow|long)\")|^ +@Tag\\(\"long\"\\)", Pattern.MULTILINE);
+    /** {@code gm test} reads one tag of each file, and only from the start of a line. */
+    private static final Pattern STRAY_TAG = Pattern.compile(
+            "^@Tag\\((?!\"(essential|slow|long)\")|^ +@Tag\\(|^@Tag\\((?s:.*)^@Tag\\(", Pattern.MULTILINE);
+
+    private static final Pattern NEEDS = Pattern.compile("^@Needs\\(\\{?([^})]*)", Pattern.MULTILINE);
 
     private static Optional<String> problem(String fileName, String source) {
         if (TEST.matcher(source).find() && !fileName.matches(".*(Test|IT|Soak)\\.java")) {
             return Optional.of(fileName + " has tests, so its name must end in Test, IT or Soak");
         }
+        Matcher needs = NEEDS.matcher(source);
+        if (needs.find()) {
+            for (String tool : needs.group(1).split(",", -1)) {
+                if (!ToolCondition.CHECKS.containsKey(tool.strip().replace("\"", ""))) {
+                    return Optional.of(fileName + " needs " + tool.strip() + ", which is not in tools.txt");
+                }
+            }
+        }
         return STRAY_TAG.matcher(source).find()
-                ? Optional.of(fileName + ": the only tags are slow, and long on a whole class")
+                ? Optional.of(fileName + ": only a class may have a tag, and only one: essential, slow or long")
                 : Optional.empty();
     }
 
@@ -58,7 +69,11 @@ class TiersTest {
     }
 
     @Test
-    void aWrongNameOrTagIsFound() {
+    void aWrongNameTagOrToolIsFound() {
+        assertThat(problem("AIT.java", "@Needs({\"root\", \"dokcer\"})\nclass AIT"))
+                .isPresent();
+        assertThat(problem("AIT.java", "@Tag(\"long\")\n@Tag(\"slow\")\nclass AIT"))
+                .isPresent();
         assertThat(problem("Checks.java", "class Checks {\n    @Test\n")).isPresent();
         assertThat(problem("ATest.java", "@Tag(\"lengthy\")\nclass ATest")).isPresent();
         assertThat(problem("ATest.java", "class ATest {\n    @Tag(\"long\")\n")).isPresent();

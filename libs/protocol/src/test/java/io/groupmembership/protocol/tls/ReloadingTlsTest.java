@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
+import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
@@ -25,12 +26,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Needs("openssl")
 class ReloadingTlsTest {
     private static final Duration LIFE = Duration.ofDays(1);
     private static final String NODES = CertificateRequest.NODES;
@@ -84,7 +85,6 @@ class ReloadingTlsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void certificatesOfAnotherIssuerWorkWithEachFormOfKey(KeyForm form) throws Exception {
         OpensslIssuer issuer = OpensslIssuer.create(root);
         Path files = issuer.issue("node", form, "/CN=node", "subjectAltName=DNS:localhost,IP:127.0.0.1");

@@ -5,21 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.OldAgents;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications never see two leaders, their tokens grow, and one of them leads in time. */
 class LeadSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 300;
-
-    private static final int SEEDS = 1_000;
 
     @Test
     void nothingBreaks() throws InterruptedException {
@@ -33,19 +27,6 @@ class LeadSimulationTest {
             assertThat(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION))
                     .isEqualTo(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION));
         }
-    }
-
-    static List<LeadMutation> mutations() {
-        return LeadMutation.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("mutations")
-    @Tag("slow")
-    void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(violations(seed -> Plan.ofLead(mutation.from() + seed), SEEDS, mutation.parts())
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
-                .isTrue();
     }
 
     @Test
@@ -70,7 +51,7 @@ class LeadSimulationTest {
                 .isTrue();
     }
 
-    private static Stream<String> violations(LongFunction<Plan> plans, int seeds, Parts parts) {
+    static Stream<String> violations(LongFunction<Plan> plans, int seeds, Parts parts) {
         return Plan.seeds(0, seeds)
                 .mapToObj(seed ->
                         Simulation.run(plans.apply(seed), parts).violation().map(what -> what + ", run " + seed))

@@ -2,109 +2,14 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.Command;
-import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.ShardMap;
-import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.RestoreWait;
-import java.util.List;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The guarantees hold with several commands in an entry, slow links, five nodes, and policies that change around restores. */
 class MixedSimulationTest {
-    private static final int SEEDS = 100;
-
-    /**
-     * @param property the beginning of the violation that it must cause
-     * @param from the first seed to try, if the rule rarely matters
-     */
-    record BrokenRule(String name, String property, int from, Parts parts) {
-        BrokenRule(String name, String property, Parts parts) {
-            this(name, property, 0, parts);
-        }
-
-        @Override
-        public String toString() {
-            return name;
-        }
-    }
+    static final int SEEDS = 100;
 
     @Test
     void nothingBreaksInAHundredSeeds() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("mixed", Plan::ofMixed, 0, SEEDS)).isGreaterThan(3L * SEEDS);
-    }
-
-    static List<BrokenRule> brokenRules() {
-        return List.of(
-                new BrokenRule("a takeover has the policy after the whole entry", "accuracy", new Parts() {
-                    @Override
-                    GroupPolicy policyOfAssignment(GroupPolicy ofEvent, GroupPolicy afterEntry) {
-                        return afterEntry;
-                    }
-                }),
-                new BrokenRule("the wait after a restore follows the present policies", "two leaders", new Parts() {
-                    @Override
-                    RestoreWait restoreWait(long nowNanos) {
-                        return new RestoreWait(nowNanos) {
-                            @Override
-                            protected long lengthMillis(MembershipState state) {
-                                return Math.min(super.lengthMillis(state), state.longestLeaseMillis());
-                            }
-                        };
-                    }
-                }),
-                new BrokenRule("an ack counts however slow it is", "no leader", new Parts() {
-                    @Override
-                    boolean timesAcks() {
-                        return false;
-                    }
-                }),
-                new BrokenRule("a recalled shard leaves room for a free one", "no effect", 1_830, new Parts() {
-                    @Override
-                    ShardPlanner shardPlanner() {
-                        return new OverlooksHeldShards();
-                    }
-                }),
-                new BrokenRule("a silent seat stays", "locked out", new Parts() {
-                    @Override
-                    boolean movesSeats() {
-                        return false;
-                    }
-                }));
-    }
-
-    @ParameterizedTest
-    @MethodSource("brokenRules")
-    @Tag("slow")
-    void aBrokenRuleViolatesItsProperty(BrokenRule rule) {
-        assertThat(Plan.seeds(rule.from(), 3 * SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofMixed(seed), rule.parts()))
-                        .flatMap(outcome -> outcome.violation().stream())
-                        .anyMatch(violation -> violation.startsWith(rule.property())))
-                .isTrue();
-    }
-
-    private static final class OverlooksHeldShards extends ShardPlanner {
-        @Override
-        public List<Command.Move> plan(ShardMap map, long nowNanos) {
-            ShardSummary all = map.summary();
-            List<ShardSummary.Taker> takers = all.takers().stream()
-                    .map(taker -> new ShardSummary.Taker(taker.member(), taker.capacity(), 0))
-                    .toList();
-            return super.plan(
-                    new ShardMap(
-                            new ShardSummary(all.count(), all.nextCount(), all.owned(), all.recalled(), takers, 0, 0),
-                            IntStream.range(0, all.count())
-                                    .mapToLong(map::owner)
-                                    .toArray(),
-                            IntStream.range(0, all.count()).mapToLong(map::heir).toArray()),
-                    nowNanos);
-        }
     }
 }

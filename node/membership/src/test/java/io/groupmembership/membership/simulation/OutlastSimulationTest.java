@@ -2,105 +2,16 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
-import io.groupmembership.sidecar.rules.OwnLease;
-import java.util.List;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** A long lease outlasts the nodes, handovers stay quick, and all properties still hold. */
 class OutlastSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 100;
 
-    private static final int SEEDS = 500;
-
     @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("outlast", Plan::ofOutlast, 0, QUICK_SEEDS))
                 .isGreaterThan(4L * QUICK_SEEDS);
-    }
-
-    private static LeadMutation of(Outliver.Mistake mistake, String property) {
-        return new LeadMutation(mistake.name(), property, new Parts() {
-            @Override
-            Outliver.Mistake outliverMistake() {
-                return mistake;
-            }
-        });
-    }
-
-    private static LeadMutation of(String name, String property, Supplier<OwnLease> lease) {
-        return new LeadMutation(name, property, new Parts() {
-            @Override
-            OwnLease ownLease() {
-                return lease.get();
-            }
-        });
-    }
-
-    static List<LeadMutation> mutations() {
-        return List.of(
-                of(Outliver.Mistake.IGNORES_RUNS, "accuracy"),
-                of(Outliver.Mistake.IGNORES_STOP_COMMAND, "accuracy"),
-                of(Outliver.Mistake.IGNORES_PROMISES, "accuracy"),
-                of(Outliver.Mistake.RECORDS_AFTERWARDS, "accuracy"),
-                of(Outliver.Mistake.SPEAKS_FOR_A_FROZEN_AGENT, "accuracy"),
-                of(Outliver.Mistake.GOES_BY_THE_NAME, "accuracy"),
-                of(Outliver.Mistake.STAYS_SILENT, "slow"),
-                of("promises have no cap", "slow", () -> new OwnLease() {
-                    @Override
-                    protected long lengthNanos(long stopNanos) {
-                        return 60 * World.SECOND;
-                    }
-                }),
-                of("a revoked agent goes on", "slow", () -> new OwnLease() {
-                    @Override
-                    protected void listed(boolean groupOutlasts, boolean isRevoked) {
-                        super.listed(groupOutlasts, false);
-                    }
-                }),
-                of("the lease leaves no time for a renewal", "outage", () -> new OwnLease() {
-                    @Override
-                    protected long lengthNanos(long stopNanos) {
-                        return 4 * World.SECOND;
-                    }
-                }),
-                new LeadMutation("the goodbye does not wait for the lease", "accuracy", new Parts() {
-                    @Override
-                    LateGoodbyes lateGoodbyes(AgentState agent) {
-                        return new LateGoodbyes(agent) {
-                            @Override
-                            protected Promised afterLease() {
-                                return new Promised(
-                                        agent.now().instance(),
-                                        agent.now().incarnation(),
-                                        agent.now().atNanos());
-                            }
-                        };
-                    }
-                }),
-                new LeadMutation("a drain ends with the membership", "drain", new Parts() {
-                    @Override
-                    boolean joinsDrained() {
-                        return false;
-                    }
-                }));
-    }
-
-    @ParameterizedTest
-    @MethodSource("mutations")
-    @Tag("slow")
-    void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(mutation.from(), SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofOutlast(seed), mutation.parts()))
-                        .flatMap(outcome -> outcome.violation().stream())
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
-                .isTrue();
     }
 }

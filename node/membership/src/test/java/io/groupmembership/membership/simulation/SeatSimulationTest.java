@@ -2,19 +2,14 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with three seats are fenced before they are removed, are not harmed needlessly, and are replaced in time. */
 class SeatSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 100;
-
-    private static final int SEEDS = 300;
 
     @Test
     void nothingBreaks() throws InterruptedException {
@@ -43,21 +38,5 @@ class SeatSimulationTest {
     void aSuccessorWhoseStreamDiedEarlierNeedsTwoMoreIntervalsAtMost() {
         assertThat(Simulation.run(Plan.ofSeats(34_857), Parts.PRODUCTION).violation())
                 .isEmpty();
-    }
-
-    static List<SeatMutation> mutations() {
-        return SeatMutation.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("mutations")
-    @Tag("slow")
-    void aBrokenRuleViolatesItsProperty(SeatMutation mutation) {
-        assertThat(Plan.seeds(mutation.from(), SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofSeats(seed), mutation.parts()))
-                        .anyMatch(outcome -> outcome.violation()
-                                .filter(violation -> violation.startsWith(mutation.property()))
-                                .isPresent()))
-                .isTrue();
     }
 }

@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is lost with a majority, and what is not. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc"})
 class AvailabilityDemonstrationsIT {
     private static final int KEYS = 20;
 

@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.e2e.processes.Listener;
 import io.groupmembership.e2e.processes.NodeStrain;
+import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc", "go"})
 class ChaosIT {
     /** Of a long run: half of them for the faults one by one, half for all. */
     private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("gm.minutes", 0));

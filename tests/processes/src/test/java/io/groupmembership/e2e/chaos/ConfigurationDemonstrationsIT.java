@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes come and go, one at a time. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc"})
 class ConfigurationDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int FIVE = 5;

@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who leads, and who can't. {@code docs/internals/demonstrations.md} shows the same by hand. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc"})
 class ElectionDemonstrationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int ROUNDS = Boolean.getBoolean("gm.soak") ? 3 : 1;

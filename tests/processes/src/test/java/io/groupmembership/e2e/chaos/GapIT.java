@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** For how long no write is acknowledged when leaders go and the configuration changes. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc"})
 class GapIT {
     private static final boolean SOAK = Boolean.getBoolean("gm.soak");
     private static final int RUNS = SOAK ? 30 : 1;

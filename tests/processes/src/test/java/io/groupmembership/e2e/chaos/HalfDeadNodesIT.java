@@ -12,6 +12,7 @@ import io.groupmembership.e2e.processes.AgentProcess;
 import io.groupmembership.e2e.processes.Chromium;
 import io.groupmembership.e2e.processes.GmRun;
 import io.groupmembership.e2e.processes.Home;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Faults that leave every process alive. Each lasts until its test ends, so the cluster must work through it. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc", "chromium"})
 class HalfDeadNodesIT {
     private static final String KEY = "/v1/namespaces/default/kv/half-dead";
 

@@ -1,9 +1,6 @@
 package io.groupmembership.e2e.chaos;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.groupmembership.e2e.processes.Home;
-import io.groupmembership.e2e.processes.Tool;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +24,6 @@ final class Judge {
 
     /** Builds it; skips the test where there is no go. */
     static Judge build() throws IOException, InterruptedException {
-        assumeTrue(Tool.status("go", "version") == 0, "go is wanted");
         return new Judge(output(0, Home.PATH.resolve("tests/judge/build").toString()));
     }
 

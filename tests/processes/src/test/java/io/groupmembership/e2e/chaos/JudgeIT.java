@@ -2,6 +2,7 @@ package io.groupmembership.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the judge takes for linearizable and what not, on histories of a few operations. */
 @Tag("long")
+@Needs("go")
 class JudgeIT {
     private static Judge judge;
 

@@ -2,7 +2,6 @@ package io.groupmembership.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
@@ -11,6 +10,7 @@ import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.processes.AgentProcess;
 import io.groupmembership.e2e.processes.Tool;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members with addresses as real machines have them. Each machine is a network namespace; two of them run nodes. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "ip", "iptables", "cc", "curl"})
 class MemberAddressesIT {
     private static final int WEB = 3;
     private static final int DOCKER_HOST = 4;
@@ -48,7 +49,6 @@ class MemberAddressesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(Network.isPossible(), "network namespaces and iptables are wanted, and root");
         network = Network.make(LAPTOP);
         Started.add(new Started.Part() {
             @Override

@@ -26,16 +26,6 @@ final class Network implements Started.Part {
         this.places = places;
     }
 
-    /** Whether this user may make one. */
-    static boolean isPossible() throws InterruptedException {
-        String name = "gm-try-" + ProcessHandle.current().pid();
-        if (Tool.status("ip", "netns", "add", name) != 0) {
-            return false;
-        }
-        boolean filters = Tool.status("ip", "netns", "exec", name, "iptables", "-w", "-n", "-L") == 0;
-        return Tool.status("ip", "netns", "delete", name) == 0 && filters;
-    }
-
     static Network make(int places) throws IOException, InterruptedException {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String prefix = String.format(Locale.ROOT, "gm%05x", random.nextInt(1 << 20));

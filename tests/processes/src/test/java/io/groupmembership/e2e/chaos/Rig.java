@@ -1,7 +1,5 @@
 package io.groupmembership.e2e.chaos;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.NodeApi;
@@ -77,21 +75,18 @@ final class Rig implements Nodes, Started.Part {
     }
 
     private static Rig start(Path directory, NodeLaunch launch) throws IOException, InterruptedException {
-        assumeTrue(Network.isPossible(), "network namespaces and iptables are wanted, and root");
-        Optional<SetClocks> clocks = SetClocks.make(directory);
-        assumeTrue(clocks.isPresent(), "a C compiler is wanted");
-        Path delay = CLibrary.program(directory, "delay").orElseThrow();
-        Rig rig = Started.add(new Rig(Network.make(PLACES), directory, clocks.orElseThrow(), delay));
+        SetClocks clocks = SetClocks.make(directory);
+        Path delay = CLibrary.program(directory, "delay");
+        Rig rig = Started.add(new Rig(Network.make(PLACES), directory, clocks, delay));
         rig.build(launch);
         return rig;
     }
 
     private void build(NodeLaunch launch) throws IOException, InterruptedException {
-        Path library = CLibrary.compile(directory, "disk").orElseThrow();
+        Path library = CLibrary.compile(directory, "disk");
         for (int place = 1; place <= PLACES; place++) {
             Path volume = Files.createDirectory(directory.resolve("volume-" + place));
-            disks.put(
-                    place, SmallDisk.mount(volume, DefaultPod.volumeMegabytes()).orElseThrow());
+            disks.put(place, SmallDisk.mount(volume, DefaultPod.volumeMegabytes()));
             Map<String, String> environment = new LinkedHashMap<>(clocks.environment("node-" + place));
             environment.merge("LD_PRELOAD", library.toString(), (one, other) -> one + " " + other);
             environment.put("DISK", faultOfDisk(place).toString());

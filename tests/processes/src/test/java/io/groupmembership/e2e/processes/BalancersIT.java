@@ -2,10 +2,10 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "ip", "cc", "curl", "jq", "python", "pkill", "haproxy", "nginx"})
 class BalancersIT {
     private static final Path PAGE = Home.PATH.resolve("docs/balancers.md");
     private static final List<String> BALANCERS = List.of("8081", "8082");
@@ -57,7 +58,6 @@ class BalancersIT {
 
     @Test
     void trafficFollowsTheGroup() throws Exception {
-        assumeTrue(Tool.status("haproxy", "-v") == 0 && Tool.status("nginx", "-v") == 0, "needs haproxy and nginx");
         OwnMachine machine = OwnMachine.start(directory);
         Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
         Terminal.open(machine.inside(), directory).type(new ManualCommand("./gm up", "ready in 5.6 s"));

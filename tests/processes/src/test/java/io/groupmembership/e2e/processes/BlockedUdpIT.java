@@ -2,7 +2,6 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
@@ -10,6 +9,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A packet filter drops the heartbeats of one agent: what goes over TCP still comes through. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "iptables"})
 class BlockedUdpIT {
     /** Three leases of a quick group. */
     private static final Duration LONGER_THAN_A_REMOVAL = Duration.ofSeconds(9);
@@ -92,7 +93,6 @@ class BlockedUdpIT {
     }
 
     private static PacketFilter block(int port) throws IOException, InterruptedException {
-        assumeTrue(PacketFilter.isPossible(), "iptables is wanted, and root");
         return PacketFilter.udp("--dport", String.valueOf(port));
     }
 

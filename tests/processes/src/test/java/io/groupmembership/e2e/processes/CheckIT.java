@@ -9,6 +9,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member whose application does not work neither leads nor gets requests, although its agent answers. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"cc", "python"})
 class CheckIT {
     @TempDir
     static Path directory;

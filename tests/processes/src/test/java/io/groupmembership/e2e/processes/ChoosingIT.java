@@ -7,6 +7,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.protocol.client.Shards;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** People choose where the work runs, with real agents and commands. */
 @ExtendWith(Started.class)
+@Needs("cc")
 class ChoosingIT {
     @TempDir
     static Path directory;

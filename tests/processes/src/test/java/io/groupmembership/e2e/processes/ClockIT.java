@@ -2,15 +2,14 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clocks that are set, and machines that were suspended, as one process sees them. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("cc")
 class ClockIT {
     private static final Duration LONGER_THAN_A_REMOVAL = Duration.ofSeconds(5);
 
@@ -31,9 +31,7 @@ class ClockIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<SetClocks> made = SetClocks.make(directory);
-        assumeTrue(made.isPresent(), "a C compiler is wanted");
-        clocks = made.orElseThrow();
+        clocks = SetClocks.make(directory);
         cluster = ProcessCluster.ofJava(clocks.javaOfNodes(), directory).startAll();
     }
 

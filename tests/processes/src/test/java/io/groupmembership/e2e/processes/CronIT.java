@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A job that several machines start with {@code --or-skip} runs on one of them. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs("cc")
 class CronIT {
     private static final int SKIPPED = 75;
     private static final int STOPPED = 3;

@@ -2,13 +2,13 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.WatchStream;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(Started.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Needs({"root", "iptables"})
 class FleetFaultsIT {
     private static final boolean SOAK = Boolean.getBoolean("gm.soak");
     private static final int MEMBERS = SOAK ? 10_000 : 1_200;
@@ -118,7 +119,6 @@ class FleetFaultsIT {
     }
 
     private void drop(String... match) throws IOException, InterruptedException {
-        assumeTrue(PacketFilter.isPossible(), "iptables is wanted, and root");
         filters.add(PacketFilter.udp(match));
     }
 

@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("java17")
 class FrameworksIT {
     private static final Path SPRING = Home.PATH.resolve("docs/spring.md");
     private static final String REPORT = "src/main/java/example/Report.java";

@@ -2,18 +2,17 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A full disk makes a node stop acknowledging, never forget. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("root")
 class FullDiskIT {
     private static final int CANNOT_GO_ON = 5;
     private static final int DISK_MEGABYTES = 64;
@@ -37,9 +37,8 @@ class FullDiskIT {
     @BeforeAll
     static void start() throws Exception {
         for (int i = 1; i <= 3; i++) {
-            Optional<SmallDisk> disk = SmallDisk.mount(directory.resolve("node-" + i), DISK_MEGABYTES);
-            assumeTrue(disk.isPresent(), "skipped: only a user who may mount a tmpfs can try a full disk");
-            DISKS.put("node-" + i, disk.orElseThrow());
+            SmallDisk disk = SmallDisk.mount(directory.resolve("node-" + i), DISK_MEGABYTES);
+            DISKS.put("node-" + i, disk);
         }
         cluster = ProcessCluster.create(directory).startAll();
     }

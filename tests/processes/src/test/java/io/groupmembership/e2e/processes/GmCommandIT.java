@@ -9,6 +9,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What people type, from the launcher to the nodes that it starts. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("cc")
 class GmCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -10,6 +10,7 @@ import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * which then can't tell its application anything.
  */
 @ExtendWith(Started.class)
+@Needs("cc")
+@Tag("essential")
 class GuaranteesIT {
     /** The processes of one run of a writer of the kind runaways. */
     private static final int RUNAWAYS = 6;

@@ -1,10 +1,10 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The guides to leading print what they say, with each block typed into a terminal of its own. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "ip", "cc", "curl", "jq", "pkill", "haproxy", "go", "python-tools"})
 class GuidesIT {
     private static final Path DOCS = Home.PATH.resolve("docs");
 
@@ -44,7 +45,6 @@ class GuidesIT {
 
     @Test
     void aWorkerRunsInOnePlaceBehindHaproxy() throws Exception {
-        assumeTrue(Tool.status("haproxy", "-v") == 0, "needs haproxy");
         Path page = DOCS.resolve("singleton-worker.md");
         ManualFile.save(page, "haproxy.cfg", directory);
 

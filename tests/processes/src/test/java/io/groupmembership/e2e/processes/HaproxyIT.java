@@ -2,13 +2,13 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"cc", "python", "haproxy"})
 class HaproxyIT {
     /** A lease that no test outlives, so a handover proves that the polls got no promise. */
     private static final Map<String, Integer> ENDLESS = Map.of("intervalMillis", 30_000, "misses", 10);
@@ -47,7 +48,6 @@ class HaproxyIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(Tool.status("haproxy", "-v") == 0, "needs haproxy");
         cluster = ProcessCluster.create(directory).startAll();
     }
 

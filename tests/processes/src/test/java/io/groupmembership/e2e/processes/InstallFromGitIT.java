@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packages for Python and Go install from a git URL, as their guides say. {@link GuidesIT} uses a path. */
 @Tag("long")
+@Needs({"git", "go", "python-tools"})
 class InstallFromGitIT {
     @TempDir
     static Path repository;

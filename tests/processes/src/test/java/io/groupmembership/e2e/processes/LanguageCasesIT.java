@@ -12,6 +12,7 @@ import io.groupmembership.e2e.processes.ProbeProcess.Manner;
 import io.groupmembership.e2e.processes.ProbeProcess.Settings;
 import io.groupmembership.protocol.ShardHash;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The libraries for Java, Python and Go pass the same scenarios: faults, keys, the view and bad input. */
 @Tag("long")
+@Needs({"root", "go", "python"})
 class LanguageCasesIT extends Scenarios {
     private static final int MAX_STREAMS = 32;
 

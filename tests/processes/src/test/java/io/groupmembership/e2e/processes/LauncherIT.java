@@ -7,6 +7,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The launcher of pods, beside real agents that are set up like sidecars. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("cc")
 class LauncherIT {
     /** A lease that no test outlives, so a handover proves that the promise was given back. */
     private static final Map<String, Integer> ENDLESS = Map.of("intervalMillis", 30_000, "misses", 10);

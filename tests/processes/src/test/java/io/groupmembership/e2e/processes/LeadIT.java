@@ -10,6 +10,7 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The lead as applications see it, with real nodes, agents and leases. With -Dgm.soak=true it also times handovers. */
 @ExtendWith(Started.class)
+@Needs("cc")
 class LeadIT {
     private static final boolean SOAK = Boolean.getBoolean("gm.soak");
     /** A lease that no test outlives, so a handover proves that the promise was given back. */

@@ -2,6 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packages for Python and Go, and their probes, are formatted, and pass the linters and the type checks. */
+@Needs({"go", "python-tools"})
 class LintersIT {
     @Test
     void ruffAndMypyFindNothing(@TempDir Path cache) throws Exception {

@@ -3,6 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The guide to maintenance works as it is written. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "ip", "cc"})
 class MaintenanceGuideIT {
     @Test
     void theWorkMovesOnlyWhenItIsToldTo(@TempDir Path directory) throws Exception {

@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's commands, typed one after the other as they stand there, print what the manual says. */
 @ExtendWith(Started.class)
+@Needs({"root", "ip", "cc", "curl", "python", "pkill"})
 class ManualIT {
     private static final Path DOCS = Home.PATH.resolve("docs");
 

@@ -9,6 +9,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents and plain programs come, go, and are killed. */
 @ExtendWith(Started.class)
+@Needs("cc")
 class MembersIT {
     /** More than the time in which a silent member of a quick group is removed. */
     private static final Duration LONGER_THAN_A_REMOVAL = Duration.ofSeconds(3);

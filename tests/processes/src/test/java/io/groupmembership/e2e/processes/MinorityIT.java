@@ -2,7 +2,6 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.cli.local.NodeLaunch;
@@ -14,6 +13,7 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The leader is cut off from the other nodes, with half of the members on its side; clients reach all of them. */
 @ExtendWith(Started.class)
+@Needs({"root", "iptables"})
 class MinorityIT {
     private static final int MEMBERS = 200;
     private static final int OURS = 0;
@@ -61,7 +62,6 @@ class MinorityIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(PacketFilter.isPossible(), "iptables is wanted, and root");
         Path java = directory.resolve("java-of-a-group");
         Files.writeString(java, """
                 #!/bin/sh

@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A group that outlasts 100 s, with real agents and commands. Prints how long each handover takes. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "iptables", "cc"})
 class OutlastIT {
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final Duration LEASE = Duration.ofSeconds(150);

@@ -18,11 +18,6 @@ final class PacketFilter implements Started.Part {
         this.rule = rule;
     }
 
-    /** Whether this user may have packets dropped. */
-    static boolean isPossible() throws IOException, InterruptedException {
-        return run("-n", List.of("-L", "INPUT"));
-    }
-
     /** @param match which UDP packets, as iptables is told */
     static PacketFilter udp(String... match) throws IOException, InterruptedException {
         return drop("INPUT -i lo -p udp " + String.join(" ", match));

@@ -2,11 +2,11 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a node in a real browser. */
 @ExtendWith(Started.class)
+@Needs("chromium")
 class PageIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
@@ -27,7 +28,6 @@ class PageIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(Tool.status("chromium", "--version") == 0, "chromium is wanted");
         cluster = ProcessCluster.create(directory).startAll();
     }
 

@@ -2,7 +2,6 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +9,7 @@ import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.certs.CertificateSet;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.ReferencePage;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -30,13 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is shipped for Prometheus and Grafana, in front of a real Prometheus. */
 @ExtendWith(Started.class)
+@Needs("prometheus")
 class PrometheusIT {
     private static final Path MONITORING = Home.PATH.resolve("deploy/monitoring");
     private static final Path DOCUMENTS = Home.PATH.resolve("docs");
@@ -48,11 +48,6 @@ class PrometheusIT {
 
     @TempDir
     private static Path directory;
-
-    @BeforeAll
-    static void needsPrometheus() throws InterruptedException {
-        assumeTrue(Tool.status("promtool", "--version") == 0, "prometheus and promtool are wanted");
-    }
 
     @Test
     void eachAlertFiresWhenItShouldAndStaysQuietOtherwise() throws Exception {

@@ -7,6 +7,7 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"root", "iptables", "cc", "curl", "sudo", "celery", "busybox", "docker", "postgres"})
 class RealProgramsIT {
     private static final String IMAGE = "local/real-programs:" + UUID.randomUUID();
     private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 1_000, "misses", 10);

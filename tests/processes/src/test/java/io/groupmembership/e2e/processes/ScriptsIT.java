@@ -2,6 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ShellCheck has no warning about any script. Those that are only sourced are checked as a part of their users. */
+@Needs("shellcheck")
 class ScriptsIT {
     private static final Pattern SHELL = Pattern.compile("#!.*\\b(ba)?sh\\b.*");
 

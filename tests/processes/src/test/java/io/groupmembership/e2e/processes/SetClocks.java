@@ -9,7 +9,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** Clocks of single processes that are set while they run: by a library that is preloaded into them, see clocks.c. */
 public final class SetClocks {
@@ -22,9 +21,8 @@ public final class SetClocks {
         this.library = library;
     }
 
-    /** Empty where there is no C compiler. */
-    public static Optional<SetClocks> make(Path directory) throws IOException, InterruptedException {
-        return CLibrary.compile(directory, "clocks").map(library -> new SetClocks(directory, library));
+    public static SetClocks make(Path directory) throws IOException, InterruptedException {
+        return new SetClocks(directory, CLibrary.compile(directory, "clocks"));
     }
 
     /** A java program for nodes: the clocks of each can be set under its node id. */

@@ -10,6 +10,7 @@ import io.groupmembership.e2e.leaders.ShardOwners;
 import io.groupmembership.e2e.leaders.ShardOwners.Owner;
 import io.groupmembership.protocol.client.Shards;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real agents divide shards among Java applications, and among commands. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs("cc")
 class ShardsIT {
     private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 1_000, "misses", 6);
 

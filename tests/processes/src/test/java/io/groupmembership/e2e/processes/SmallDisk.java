@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** A file system of a few megabytes, in memory, mounted where a test wants it. */
 public final class SmallDisk implements Started.Part {
@@ -19,11 +18,13 @@ public final class SmallDisk implements Started.Part {
         this.place = place;
     }
 
-    /** Empty where this user can't mount one. */
-    public static Optional<SmallDisk> mount(Path place, int megabytes) throws IOException, InterruptedException {
+    public static SmallDisk mount(Path place, int megabytes) throws IOException, InterruptedException {
         Files.createDirectories(place);
         int status = Tool.status("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "gm-e2e", place.toString());
-        return status == 0 ? Optional.of(Started.add(new SmallDisk(place))) : Optional.empty();
+        if (status != 0) {
+            throw new IOException("can't mount a tmpfs on " + place);
+        }
+        return Started.add(new SmallDisk(place));
     }
 
     /** Takes all the space but some. */

@@ -2,7 +2,6 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
@@ -10,6 +9,7 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.processes.Writers.Member;
 import io.groupmembership.e2e.processes.Writers.Run;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How the stop time of {@code --while-leader} fits a group's policy, on nodes with the default timeouts. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "iptables", "cc"})
 class StopTimeIT {
     private static final int GROUPS = 6;
     private static final Duration USUAL_LEASE = Duration.ofSeconds(15);
@@ -36,7 +37,6 @@ class StopTimeIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(PacketFilter.isPossible(), "needs root");
         cluster = ProcessCluster.create(
                         directory, "-Dgm.election-timeout=500ms", "-Dgm.node-timeout=2s", "-Dgm.tick=500ms")
                 .startAll();

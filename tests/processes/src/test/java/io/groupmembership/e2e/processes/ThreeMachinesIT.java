@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The manual's steps for three machines work as they stand there: install, lose two, recover, restore. */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "ip", "iptables", "curl"})
 class ThreeMachinesIT {
     private static final String CHECK = "gm check --server 10.0.0.1:7700,10.0.0.2:7700,10.0.0.3:7700";
 

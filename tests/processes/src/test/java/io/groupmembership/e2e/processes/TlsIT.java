@@ -10,6 +10,7 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.SteadyRequests;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The CA and all certificates are changed while nodes and members live, and nothing is started again. */
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs("openssl")
 class TlsIT {
     private static final int AGENTS = Boolean.getBoolean("gm.soak") ? 200 : 3;
     private static final Duration LIFE = Duration.ofDays(30);

@@ -1,7 +1,6 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -26,9 +25,7 @@ final class Toolchains {
 
     /** The virtual environment with the linters, and with the wheels that pip needs for a build. */
     static Path pythonTools() {
-        String tools = System.getenv().getOrDefault("GM_PYTHON_TOOLS", "");
-        assumeTrue(!tools.isEmpty(), "needs the tools for Python, which ./gm test provides");
-        return Path.of(tools);
+        return Path.of(System.getenv("GM_PYTHON_TOOLS"));
     }
 
     static Map<String, String> pipSettings() {

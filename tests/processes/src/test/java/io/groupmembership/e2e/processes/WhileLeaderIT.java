@@ -2,12 +2,12 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.processes.Writers.Run;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @ExtendWith(Started.class)
+@Needs({"root", "iptables", "cc", "curl"})
 class WhileLeaderIT {
     private static final Map<String, Integer> USUAL = Map.of("intervalMillis", 5_000, "misses", 3);
     private static final Map<String, Integer> SHORT = Map.of("intervalMillis", 1_000, "misses", 3);
@@ -55,7 +56,6 @@ class WhileLeaderIT {
 
     @TestFactory
     List<DynamicTest> oneWriterAtATime() throws Exception {
-        assumeTrue(PacketFilter.isPossible(), "needs iptables and root");
         ProcessCluster cluster =
                 ProcessCluster.create(directory, "-Dgm.election-timeout=1s").startAll();
         Step killCommand = (writers, leader) -> Signal.KILL.to(writers.commandOf(leader));

@@ -1,0 +1,29 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The schedules of {@link SeatSimulationTest} detect each broken rule. */
+@Tag("slow")
+class SeatMutationTest {
+    private static final int SEEDS = 300;
+
+    static List<SeatMutation> mutations() {
+        return SeatMutation.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    void aBrokenRuleViolatesItsProperty(SeatMutation mutation) {
+        assertThat(Plan.seeds(mutation.from(), SEEDS)
+                        .mapToObj(seed -> Simulation.run(Plan.ofSeats(seed), mutation.parts()))
+                        .anyMatch(outcome -> outcome.violation()
+                                .filter(violation -> violation.startsWith(mutation.property()))
+                                .isPresent()))
+                .isTrue();
+    }
+}
