@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
@@ -11,27 +12,35 @@ import io.groupmembership.e2e.client.Started;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the first release has stored opens whole: src/test/resources/released says how it was made. */
+/** Opens the volumes and backups of earlier releases. The scripts in src/test/resources/released made them. */
 @ExtendWith(Started.class)
 class ReleasedStateIT {
     private static final Path RELEASED = Home.PATH.resolve("tests/processes/src/test/resources/released");
+    private static final String FIRST = "5302b4e";
     private static final String KEYS = "/v1/namespaces/default/kv/";
+
+    /** Fields whose wording may change. */
+    private static final Set<String> PROSE = Set.of("why", "detail", "failing");
 
     @TempDir
     Path directory;
 
     private @Nullable ProcessCluster cluster;
 
-    /** All of them have the same ports. */
+    /** The ports are part of the stored state, so the next test may need the same ones. */
     @AfterEach
     void end() throws Exception {
         if (cluster != null) {
@@ -41,8 +50,8 @@ class ReleasedStateIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void aClusterStartsFromTheDataOfAReleasedVersion(String how) throws Exception {
-        unpack(how);
+    void aClusterStartsFromTheVolumesOfTheFirstRelease(String how) throws Exception {
+        unpack(FIRST, how);
 
         cluster = ProcessCluster.open(directory.resolve(how)).startAll();
 
@@ -68,27 +77,92 @@ class ReleasedStateIT {
     }
 
     @Test
-    void aClusterBeginsFromABackup() throws Exception {
-        Path to = directory.resolve("restored");
-        String base = String.valueOf(LocalPorts.free(3).getFirst().http() - 1);
-        GmRun run = GmRun.of(
-                directory,
-                Map.of(),
-                "restore",
-                RELEASED.resolve("cluster.gmbackup").toString(),
-                "--data",
-                to.toString(),
-                "--base-port",
-                base);
-        assertThat(run.status()).as("%s", run).isZero();
-
-        cluster = ProcessCluster.open(to).startAll();
+    void aClusterStartsFromABackupOfTheFirstRelease() throws Exception {
+        cluster = ProcessCluster.open(restore(FIRST)).startAll();
 
         Group group = new Group(cluster, "kept");
         assertThat(group.view().get("members")).isEmpty();
         assertThat(group.awaitRemoval("m-1").get("reason").asText()).isEqualTo("evicted");
         assertValues(cluster);
         assertThat(formatLevel(cluster)).as("that of the backup").isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fcad2efe, 7", "e6671448, 8"})
+    void nodesOnTheVolumesOfAReleaseAnswerAsItDid(String commit, int level) throws Exception {
+        unpack(commit, "volumes");
+
+        cluster = ProcessCluster.open(directory.resolve("volumes")).startAll();
+
+        assertAnswers(cluster, RELEASED.resolve(commit).resolve("volumes.json"));
+        NodeApi node = cluster.apis().getFirst();
+        Group web = new Group(cluster, "in-log", "web");
+        long newest = Collections.max(Group.incarnations(web.view()).values());
+        assertThat(web.join(node, "new", "127.0.0.1:10699", "tcp")).isGreaterThan(newest);
+        assertThat(node.putText("/v1/namespaces/in-snapshot/kv/once", "once", "Idempotency-Key", "in-snapshot")
+                        .status())
+                .as("a repeated request gets its first answer")
+                .isEqualTo(201);
+        assertThat(formatLevel(cluster)).isEqualTo(level);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fcad2efe, 7", "e6671448, 8"})
+    void aBackupOfAReleaseIsRestoredAsThatReleaseRestoredIt(String commit, int level) throws Exception {
+        cluster = ProcessCluster.open(restore(commit)).startAll();
+
+        assertAnswers(cluster, RELEASED.resolve(commit).resolve("restored.json"));
+        assertThat(formatLevel(cluster)).isEqualTo(level);
+    }
+
+    /** @param file the answers of a release, by path */
+    private static void assertAnswers(ProcessCluster cluster, Path file) throws IOException {
+        JsonNode answers = new ObjectMapper().readTree(file.toFile());
+        assertThat(answers).isNotEmpty();
+        for (NodeApi node : cluster.apis()) {
+            for (Map.Entry<String, JsonNode> recorded : answers.properties()) {
+                NodeApi.Answer answer = await(recorded.getKey())
+                        .pollDelay(Duration.ZERO)
+                        .atMost(ProcessCluster.LIMIT)
+                        .until(() -> node.get(recorded.getKey()), one -> one.status() != 503);
+                assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+                assertIncludes(answer.json(), recorded.getValue(), node.base() + recorded.getKey() + " ");
+            }
+        }
+    }
+
+    /** Later releases may add fields. */
+    private static void assertIncludes(JsonNode actual, JsonNode expected, String where) {
+        assertThat(actual.getNodeType()).as(where).isEqualTo(expected.getNodeType());
+        if (expected.isObject()) {
+            expected.properties().stream()
+                    .filter(field -> !PROSE.contains(field.getKey()))
+                    .forEach(field -> assertIncludes(
+                            actual.path(field.getKey()), field.getValue(), where + "." + field.getKey()));
+        } else if (expected.isArray()) {
+            assertThat(actual).as(where).hasSameSizeAs(expected);
+            for (int i = 0; i < expected.size(); i++) {
+                assertIncludes(actual.get(i), expected.get(i), where + "[" + i + "]");
+            }
+        } else {
+            assertThat(actual).as(where).isEqualTo(expected);
+        }
+    }
+
+    private Path restore(String commit) throws Exception {
+        Path to = directory.resolve("restored");
+        String base = String.valueOf(LocalPorts.free(3).getFirst().http() - 1);
+        GmRun run = GmRun.of(
+                directory,
+                Map.of(),
+                "restore",
+                RELEASED.resolve(commit).resolve("cluster.gmbackup").toString(),
+                "--data",
+                to.toString(),
+                "--base-port",
+                base);
+        assertThat(run.status()).as("%s", run).isZero();
+        return to;
     }
 
     private static int formatLevel(ProcessCluster cluster) throws IOException, InterruptedException {
@@ -100,8 +174,8 @@ class ReleasedStateIT {
                 .asInt();
     }
 
-    private void unpack(String name) throws IOException, InterruptedException {
-        Path archive = RELEASED.resolve(name + ".tar.gz");
+    private void unpack(String commit, String name) throws IOException, InterruptedException {
+        Path archive = RELEASED.resolve(commit).resolve(name + ".tar.gz");
         assertThat(Tool.status("tar", "-xzf", archive.toString(), "-C", directory.toString()))
                 .isZero();
         Files.createDirectories(directory.resolve(name).resolve("logs"));
