@@ -41,9 +41,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(Started.class)
 class UpgradeSoak {
-    private static final Path FIRST = Home.ofRelease("5302b4e");
-    private static final Path SECOND = Home.ofRelease("378d585c");
-    private static final Path THIRD = Home.ofRelease("fcad2efe");
+    private static final String FIRST = "5302b4e";
+    private static final String SECOND = "378d585c";
+    private static final String THIRD = "fcad2efe";
+    private static final String FOURTH = "e6671448";
 
     /** Of the store; kept members need the rest. */
     private static final double NEARLY_FULL = 0.98;
@@ -101,8 +102,8 @@ class UpgradeSoak {
         ProcessCluster today = today(state);
         Group members = new Group(all, "members").withPolicy(Group.SEATED);
         List<AgentProcess> agents = List.of(
-                AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-1"),
-                AgentProcess.ofBuild(FIRST, directory, released.urls(), "members", "old-2"),
+                AgentProcess.ofBuild(Home.ofRelease(FIRST), directory, released.urls(), "members", "old-1"),
+                AgentProcess.ofBuild(Home.ofRelease(FIRST), directory, released.urls(), "members", "old-2"),
                 AgentProcess.join(directory, released.urls(), "members", "new-1"),
                 AgentProcess.join(directory, released.urls(), "members", "new-2"));
         parts.addAll(agents);
@@ -148,12 +149,12 @@ class UpgradeSoak {
         ProcessCluster held = today(state, "-Dgm.max-format-level=2");
         ProcessCluster lifted = today(state);
         Candidates mixed = candidates("mixed", released);
-        Candidate old = mixed.join(SECOND, "old", Readers.ALL);
+        Candidate old = mixed.join(Home.ofRelease(SECOND), "old", Readers.ALL);
         Candidate current = mixed.join(Home.PATH, "current", Readers.ALL);
         Candidate acknowledging = mixed.join(Home.PATH, "acknowledging", Readers.ACKNOWLEDGING);
         // an agent of the first release can't give up the lead
         Candidates alone = candidates("alone", released);
-        Candidate oldest = alone.join(FIRST, "oldest", Readers.ALL);
+        Candidate oldest = alone.join(Home.ofRelease(FIRST), "oldest", Readers.ALL);
         Map<String, Long> mixedBefore = Group.incarnations(mixed.group().view());
         Map<String, Long> aloneBefore = Group.incarnations(alone.group().view());
         JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
@@ -243,14 +244,24 @@ class UpgradeSoak {
     @ParameterizedTest
     @ValueSource(doubles = {0.1, 1})
     void aClusterOfTheThirdReleaseGoesForwardAndBackWhileLeadAndShardsMove(double share) throws Exception {
+        goForwardAndBackWhileLeadAndShardsMove(THIRD, 7, share);
+    }
+
+    @Test
+    void aClusterOfTheFourthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+        goForwardAndBackWhileLeadAndShardsMove(FOURTH, 8, 1);
+    }
+
+    /** @param level the highest format level of the release */
+    private void goForwardAndBackWhileLeadAndShardsMove(String commit, int level, double share) throws Exception {
         // given
-        Path state = directory.resolve("third-" + share);
-        ProcessCluster released = startAged(THIRD, state, share);
-        ProcessCluster held = today(state, "-Dgm.max-format-level=7");
+        Path state = directory.resolve(commit + "-" + share);
+        ProcessCluster released = startAged(commit, state, share);
+        ProcessCluster held = today(state, "-Dgm.max-format-level=" + level);
         int oneMoreKey = share == 1 ? 507 : 201;
         assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-before", new byte[1024], "Idempotency-Key", "before"));
         Candidates mixed = candidates("mixed", released);
-        mixed.join(THIRD, "old", Readers.ALL);
+        mixed.join(Home.ofRelease(commit), "old", Readers.ALL);
         mixed.join(Home.PATH, "current", Readers.ALL);
         mixed.divide(12);
         Map<String, Long> before = Group.incarnations(mixed.group().view());
@@ -269,10 +280,10 @@ class UpgradeSoak {
 
         // then
         joins.stop();
-        System.out.println("from fcad2efe to today's nodes, back, and again: " + joins);
+        System.out.println("from " + commit + " to today's nodes, back, and again: " + joins);
         joins.assertAllThereOnce(0);
         assertThat(Group.incarnations(mixed.group().view())).isEqualTo(before);
-        assertFormatLevel(7);
+        assertFormatLevel(level);
         assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-after", new byte[1024], "Idempotency-Key", "after"));
     }
 
@@ -280,7 +291,7 @@ class UpgradeSoak {
     void noMixWithOlderNodesIgnoresTheConditionOfALeadersWrite() throws Exception {
         Path state = directory.resolve("conditions");
         ProcessCluster released =
-                launch(ProcessCluster.ofRelease(SECOND, state)).startAll();
+                launch(ProcessCluster.ofRelease(Home.ofRelease(SECOND), state)).startAll();
         ProcessCluster today = today(state);
         NodeApi first = released.apis().getFirst();
         long token = new Group(all, "jobs").withPolicy(Group.PATIENT).join(first, "a", site.address(), "tcp");
@@ -335,9 +346,9 @@ class UpgradeSoak {
     }
 
     /** @param share of the store that is filled */
-    private ProcessCluster startAged(Path release, Path state, double share) throws IOException, InterruptedException {
+    private ProcessCluster startAged(String commit, Path state, double share) throws IOException, InterruptedException {
         ProcessCluster released =
-                launch(ProcessCluster.ofRelease(release, state)).startAll();
+                launch(ProcessCluster.ofRelease(Home.ofRelease(commit), state)).startAll();
         // first, so that it can be written again in a full store
         assertStatus(201, node -> node.putText(KEY, UUID.randomUUID().toString(), "Idempotency-Key", "first"));
         System.out.println("aged: " + aged.age(share < NEARLY_FULL ? share : 1).fill(share));
