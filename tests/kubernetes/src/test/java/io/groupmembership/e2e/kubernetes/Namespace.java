@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -11,6 +13,7 @@ import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.crds.NodeStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -22,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -96,6 +100,25 @@ final class Namespace implements AutoCloseable {
                     && now.getMetadata().getGeneration().equals(now.getStatus().observedGeneration())
                     && Conditions.holds(now.getStatus().conditions(), GroupMembershipClusterStatus.READY);
         });
+    }
+
+    /** Asserts that the first nodes of a cluster are its only peers, according to its status and to Raft itself. */
+    void assertRaftConfiguration(String cluster, int nodes) {
+        List<String> nodeIds = IntStream.range(0, nodes)
+                .mapToObj(index -> cluster + "-" + index)
+                .toList();
+        // a pod that was killed last may still be missing there
+        Awaitility.await("the status has the nodes")
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster(cluster).getStatus().nodes().stream()
+                                .filter(NodeStatus::inConfiguration)
+                                .map(NodeStatus::nodeId))
+                        .containsExactlyInAnyOrderElementsOf(nodeIds));
+        JsonNode raft = get(cluster, "/v1/raft");
+        assertThat(raft.get("peers").findValuesAsText("peerId"))
+                .map(peerId -> peerId.substring(0, peerId.indexOf('.')))
+                .containsExactlyInAnyOrderElementsOf(nodeIds);
+        assertThat(raft.get("oldPeers")).isEmpty();
     }
 
     /** Waits until the Group shows so many members. */

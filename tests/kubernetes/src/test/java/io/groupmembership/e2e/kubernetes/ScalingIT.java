@@ -2,14 +2,10 @@ package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.groupmembership.crds.NodeStatus;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.Started;
 import java.time.Duration;
-import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -58,7 +54,7 @@ class ScalingIT {
         JoinStream stream = joins("calm");
         stream.awaitMore(50);
         scale(3);
-        assertConfiguration("demo-0", "demo-1", "demo-2");
+        namespace.assertRaftConfiguration("demo", 3);
         stream.awaitMore(50);
         upAndDown(stream);
         end("1 -> 3 -> 5 -> 3", stream);
@@ -106,10 +102,10 @@ class ScalingIT {
 
     private void upAndDown(JoinStream stream) {
         scale(5);
-        assertConfiguration("demo-0", "demo-1", "demo-2", "demo-3", "demo-4");
+        namespace.assertRaftConfiguration("demo", 5);
         stream.awaitMore(50);
         scale(3);
-        assertConfiguration("demo-0", "demo-1", "demo-2");
+        namespace.assertRaftConfiguration("demo", 3);
         stream.awaitMore(50);
     }
 
@@ -135,24 +131,6 @@ class ScalingIT {
                 .list()
                 .getItems()
                 .size();
-    }
-
-    /** What the status says, and what Raft itself says. */
-    private void assertConfiguration(String... nodeIds) {
-        // a pod that was killed last may still be missing there
-        Awaitility.await("the status has the nodes")
-                .atMost(Namespace.PATIENCE)
-                .untilAsserted(() -> assertThat(namespace.cluster("demo").getStatus().nodes().stream()
-                                .filter(NodeStatus::inConfiguration)
-                                .map(NodeStatus::nodeId))
-                        .containsExactlyInAnyOrder(nodeIds));
-        JsonNode raft = namespace.get("demo", "/v1/raft");
-        List<String> peers = raft.findValuesAsText("peerId").stream()
-                .map(peerId -> peerId.substring(0, peerId.indexOf('.')))
-                .distinct()
-                .toList();
-        assertThat(peers).containsExactlyInAnyOrder(nodeIds);
-        assertThat(raft.get("oldPeers")).isEmpty();
     }
 
     private static void killOperator() {
