@@ -61,7 +61,7 @@
     <profile>
       <!-- there is only one Kubernetes, and some classes stop its operator -->
       <id>given-kubernetes</id>
-      <activation><property><name>env.KUBECONFIG</name></property></activation>
+      <activation><property><name>env.GM_TEST_KUBECONFIG</name></property></activation>
       <properties><it.forks>1</it.forks></properties>
     </profile>
   </profiles>

@@ -23,8 +23,9 @@ import org.testcontainers.k3s.K3sContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A Kubernetes with everything installed: the one that {@code KUBECONFIG} names, or else K3s in a container for each test
- * process. Only one class uses it at a time, and may stop its operator. A test that harms machines starts another.
+ * A Kubernetes with everything installed: the one that {@code GM_TEST_KUBECONFIG} names, or else K3s in a container for
+ * each test process. Only one class uses it at a time, and may stop its operator. A test that harms machines starts
+ * another. Neither the tests nor the programs that they start use {@code KUBECONFIG} or {@code ~/.kube/config}.
  *
  * <p>The image is {@code GM_KUBERNETES_IMAGE}, or else the one that tests/kubernetes builds if no image can be pulled.
  */
@@ -46,10 +47,10 @@ final class Kubernetes {
     private Kubernetes(Optional<Server> container, Config config) {
         this.container = container;
         this.client = new KubernetesClientBuilder().withConfig(config).build();
-        this.kubectl = container.isEmpty() ? List.of("kubectl") : kubectlOf(this);
+        this.kubectl = kubectlOf(this);
     }
 
-    /** The server's own, but run on this machine: in the container, each call would cost five times as much. */
+    /** It runs on this machine: in the container, each call would cost five times as much. */
     private static List<String> kubectlOf(Kubernetes kubernetes) {
         try {
             Path directory = Files.createTempDirectory("workstation");
@@ -80,15 +81,25 @@ final class Kubernetes {
     }
 
     private static Kubernetes start() {
-        Optional<String> existing = given("KUBECONFIG");
+        Optional<Path> existing = existingKubeconfig();
         if (existing.isPresent()) {
+            System.out.println("Using the Kubernetes of GM_TEST_KUBECONFIG: " + existing.get());
             return new Kubernetes(
-                    Optional.empty(),
-                    Config.fromKubeconfig(Path.of(existing.get()).toFile()));
+                    Optional.empty(), Config.fromKubeconfig(existing.get().toFile()));
         }
+        System.out.println("Starting a Kubernetes in a container; KUBECONFIG is ignored");
         K3sContainer server = newServer();
         Server.startForThisProcess(server);
         return install(server, 1);
+    }
+
+    /** The file that {@code GM_TEST_KUBECONFIG} names; a relative path starts at the repository. */
+    static Optional<Path> existingKubeconfig() {
+        Optional<Path> file = given("GM_TEST_KUBECONFIG").map(HOME::resolve);
+        if (file.isPresent() && !Files.isRegularFile(file.get())) {
+            throw new IllegalStateException("GM_TEST_KUBECONFIG: " + file.get() + " is not a file");
+        }
+        return file;
     }
 
     /** A server for the test's own use; it is not started. */
@@ -198,11 +209,23 @@ final class Kubernetes {
         return feed(limit, "", command);
     }
 
+    /** Hides the user's own clusters from a program. Some of these variables would override {@code --kubeconfig}. */
+    private static ProcessBuilder isolated(ProcessBuilder program) {
+        program.environment()
+                .keySet()
+                .removeIf(name -> name.matches("HELM_KUBE.*|KUBERNETES_.*|GM_KUBERNETES|GM_SERVER"));
+        program.environment().put("KUBECONFIG", "/dev/null");
+        // kubectl's preferences can add options, such as --server
+        program.environment().put("KUBERC", "off");
+        return program;
+    }
+
     private static String feed(Duration limit, String input, String... command) {
         try {
             Path errors = Files.createTempFile("command", ".err");
-            Process process =
-                    new ProcessBuilder(command).redirectError(errors.toFile()).start();
+            Process process = isolated(new ProcessBuilder(command))
+                    .redirectError(errors.toFile())
+                    .start();
             try (var stdin = process.getOutputStream()) {
                 stdin.write(input.getBytes(StandardCharsets.UTF_8));
             }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a person has who uses a cluster: gm, kubectl and a kubeconfig.
@@ -16,9 +17,9 @@ import java.util.Optional;
 record Workstation(Path kubectl, Path kubeconfig) {
     /** @param directory for what has to be written */
     static Workstation of(Kubernetes kubernetes, Path directory) throws IOException {
-        String existing = System.getenv("KUBECONFIG");
         if (kubernetes.server().isEmpty()) {
-            return new Workstation(Path.of("kubectl"), Path.of(existing));
+            return new Workstation(
+                    installedKubectl(), Kubernetes.existingKubeconfig().orElseThrow());
         }
         var server = kubernetes.server().get();
         Path kubectl = directory.resolve("kubectl");
@@ -26,6 +27,17 @@ record Workstation(Path kubectl, Path kubeconfig) {
         Kubernetes.docker("cp", "-L", server.containerId() + ":" + there, kubectl.toString());
         Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), server.kubeconfig());
         return new Workstation(kubectl, kubeconfig);
+    }
+
+    /** The one in PATH, or else the one that gm kube up provides. */
+    private static Path installedKubectl() throws IOException {
+        return Stream.concat(
+                        Stream.of(System.getenv("PATH").split(":")).map(Path::of),
+                        Stream.of(Kubernetes.HOME.resolve(".gm/bin")))
+                .map(directory -> directory.resolve("kubectl"))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new IOException("GM_TEST_KUBECONFIG is set, but kubectl is not in PATH"));
     }
 
     /** Whether kubectl runs. */
