@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.zjsonpatch.JsonPatch;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -31,10 +32,18 @@ class AdmissionTest {
     @Inject
     DirectoryInMemory directory;
 
+    @Inject
+    KubernetesClient kubernetes;
+
     @BeforeEach
     void aNamespaceWithACluster() throws IOException {
         InjectionCase one = InjectionCase.named("a-pod-of-nothing-but-a-label");
         directory.knows(one.namespace(), one.clusters());
+    }
+
+    @Test
+    void thisTestIgnoresTheUsersKubeconfig() {
+        assertThat(kubernetes.getConfiguration().getAutoConfigure()).isFalse();
     }
 
     @Test
