@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -109,10 +108,10 @@ class ChartsIT {
         return output;
     }
 
-    /** The processes of containers are among those of this machine. */
+    /** The processes of containers are among those of this machine. Only root may see their executables. */
     private static long copies() {
         return ProcessHandle.allProcesses()
-                .filter(process -> process.info().command().equals(Optional.of("/bin/pushgateway")))
+                .filter(process -> process.info().commandLine().orElse("").startsWith("/bin/pushgateway"))
                 .count();
     }
 
