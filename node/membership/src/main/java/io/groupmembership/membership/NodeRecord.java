@@ -11,7 +11,7 @@ import java.util.HexFormat;
  * @param slot a small number by which members refer to their monitor; never reused
  * @param address the base URL of its HTTP API
  * @param udpAddress the address that its heartbeats come from, host:port
- * @param hashKey its position on the hash ring, see {@link #hashKey(String, String, String)}
+ * @param hashKey its key for rendezvous hashing, see {@link #hashKey(String, String, String)}
  * @param live whether it takes part in monitoring
  * @param liveness grows each time the node becomes live: a command to declare it down names this number
  * @param members how many members it monitors
@@ -32,7 +32,7 @@ public record NodeRecord(
 
     /** More than a cluster will ever register: 7 nodes and their replacements. */
     public static final int MAX_NODES = 1_000;
-    /** The MD5 of nodeId, address and cluster name, in hexadecimal. Only a position on the ring, not a secret. */
+    /** The MD5 of nodeId, address and cluster name, in hexadecimal. It is not a secret. */
     public static String hashKey(String nodeId, String address, String clusterName) {
         try {
             byte[] name = (nodeId + "\n" + address + "\n" + clusterName).getBytes(StandardCharsets.UTF_8);

@@ -22,7 +22,7 @@ public record Nodes(
     /**
      * @param address the base URL of the HTTP API
      * @param udp the address that heartbeats come from, host:port
-     * @param hashKey MD5 of nodeId, address and cluster name in hexadecimal: the node's position on the hash ring
+     * @param hashKey MD5 of nodeId, address and cluster name in hexadecimal: the node's key for rendezvous hashing
      * @param role leader or follower; or candidate, if that is how the answering node sees itself
      * @param live whether the node takes part in monitoring
      * @param members how many members the node monitors

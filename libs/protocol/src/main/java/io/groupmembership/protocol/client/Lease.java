@@ -28,7 +28,7 @@ import java.util.Optional;
  * with {@link #close}.
  *
  * <p>The limit: a process may be paused between the check and the action, and act late. If possible, send the
- * {@link #incarnation} as a fencing token, and make the target of the action refuse any token smaller than the largest
+ * fencing token of {@link #leadership}, and make the target of the action refuse any token smaller than the largest
  * it has seen.
  *
  * <p>In a pod each run of the application has an incarnation of its own. This class tells the agent when its container
@@ -139,8 +139,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * The incarnation of the lease that runs now, if this process leads its group: a fencing token, larger than that of
-     * everybody who led before. While it is present, nobody else leads. It is empty if somebody else may lead.
+     * The fencing token, if this process leads its group. It is larger than that of everybody who led
+     * before. While it is present, nobody else leads. It is empty if somebody else may lead.
      */
     public Optional<Long> leadership() {
         long token = leadingToken();

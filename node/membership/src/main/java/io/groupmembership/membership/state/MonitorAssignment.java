@@ -51,7 +51,7 @@ public final class MonitorAssignment {
         return Long.compareUnsigned(score(memberPlace, candidatePlace), score(memberPlace, currentPlace)) > 0;
     }
 
-    /** A member's position on the ring: a hash of its group and id. */
+    /** A member's key for rendezvous hashing: a hash of its group and id. */
     static long place(GroupKey group, MemberSpec spec) {
         return MemberSpec.mix(((long) group.hashCode() << 32) ^ (spec.idHash() & 0xFFFFFFFFL));
     }

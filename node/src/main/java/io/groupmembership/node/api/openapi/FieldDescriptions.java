@@ -45,7 +45,7 @@ final class FieldDescriptions {
                     "JoinResponse",
                     Map.of(
                             "incarnation",
-                            "larger than that of every earlier join in the cluster, so it can serve as a fencing token",
+                            "larger than that of every earlier join in the cluster. A leader's fencing token may be larger",
                             "view",
                             "the first view with this incarnation of the member",
                             "monitor",
@@ -167,7 +167,7 @@ final class FieldDescriptions {
                     "Node",
                     Map.of(
                             "udp", "the address that heartbeats come from, host:port",
-                            "hashKey", "MD5 of nodeId, address and cluster name: the node's position on the hash ring",
+                            "hashKey", "MD5 of nodeId, address and cluster name: the node's key for rendezvous hashing",
                             "role", "leader or follower; or candidate, if that is how the answering node sees itself",
                             "live", "whether the node takes part in monitoring",
                             "members", "how many members it monitors",
