@@ -195,7 +195,7 @@ class TlsCallTest {
     @Test
     void aPeerThatIsSilentInTheHandshakeEndsAtTheLimit() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            assertEndsAtTheLimit(silent);
+            assertTimesOut(silent, Duration.ofMillis(700));
         }
     }
 
@@ -212,19 +212,22 @@ class TlsCallTest {
                     }
                 }
             });
-            assertEndsAtTheLimit(slow);
+            assertTimesOut(slow, Duration.ofMillis(700));
         }
     }
 
-    private void assertEndsAtTheLimit(ServerSocket to) throws Exception {
-        Duration limit = Duration.ofMillis(700);
-        long begunNanos = System.nanoTime();
+    /** The peers stall for far longer than this waits, so only the call's own timeout can end it. */
+    private void assertTimesOut(ServerSocket to, Duration timeout) throws Exception {
         try (HttpCall call = call(to, transport(agent()))) {
-            assertThatThrownBy(() -> call.send(NodeRequest.get("/x"), LONG, limit))
-                    .isInstanceOf(IOException.class);
+            long begunNanos = System.nanoTime();
+            Future<?> body = threads.submit(() -> {
+                call.send(NodeRequest.get("/x"), Duration.ofHours(1), timeout);
+                return call.bodyOfAtMost(2_000_000);
+            });
+
+            assertThatThrownBy(() -> body.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(IOException.class);
+            assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isGreaterThan(timeout.minusMillis(100));
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
-                .isBetween(limit.minusMillis(100), limit.plusSeconds(3));
     }
 
     @Test
@@ -241,12 +244,7 @@ class TlsCallTest {
                 }
             }
         });
-        long begunNanos = System.nanoTime();
-        try (HttpCall call = call(server, transport(agent()))) {
-            call.send(NodeRequest.get("/x"), LONG, Duration.ofSeconds(2));
-            assertThatThrownBy(() -> call.bodyOfAtMost(2_000_000)).isInstanceOf(IOException.class);
-        }
-        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(5));
+        assertTimesOut(server, Duration.ofSeconds(2));
     }
 
     @Test

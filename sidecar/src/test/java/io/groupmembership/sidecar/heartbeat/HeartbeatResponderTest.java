@@ -177,12 +177,13 @@ class HeartbeatResponderTest {
     @Test
     void aLeaseThatEndedInASuspensionIsNoticedWithoutADatagram() throws IOException {
         join(17);
-        monitor.confirm(ackOf(17), 12_000);
+        // a timer that slept through this lease in real time would outlast the test
+        monitor.confirm(ackOf(17), 600_000);
         await().until(() -> board.now().state() == MemberState.MEMBER);
 
         clock.advance(Duration.ofHours(8));
 
-        await().atMost(Duration.ofSeconds(2)).until(() -> lines().contains("fenced payments/a incarnation 17"));
+        await().until(() -> lines().contains("fenced payments/a incarnation 17"));
         monitor.confirm(ackOf(17), 12_000);
         await().until(() -> board.now().state() == MemberState.MEMBER);
         assertThat(lines())

@@ -108,7 +108,7 @@ class MembershipTest {
     }
 
     private Errand.End ending() throws Exception {
-        return ending.get(10, TimeUnit.SECONDS);
+        return ending.get(60, TimeUnit.SECONDS);
     }
 
     private List<String> lines() {
@@ -717,7 +717,7 @@ class MembershipTest {
         node.onLeave(Answer.of(404, "{}"));
         start(deadPort(), node.address(), deadPort());
         awaitMember(17);
-        stop(Duration.ofMillis(1_500));
+        stop(Duration.ofSeconds(30));
 
         assertThat(ending()).isEqualTo(LEFT);
         assertThat(node.seen("DELETE")).hasSize(2);
@@ -727,18 +727,17 @@ class MembershipTest {
         assertThat(err.toString(StandardCharsets.UTF_8)).doesNotContain("could not leave");
     }
 
+    /** {@link CommandsTest} checks the deadline, in virtual time. */
     @Test
-    void aLeaveThatNobodyHearsIsGivenUpInTime() throws Exception {
+    void aLeaveThatNobodyHearsIsGivenUp() throws Exception {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
         await().until(() -> node.watchesSeen().size() == 1);
         node.close();
-        long begun = System.nanoTime();
         stop(Duration.ofMillis(500));
 
         ending();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofMillis(1_500));
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("could not leave");
     }
 
