@@ -89,7 +89,11 @@ public final class RequestBody {
 
     /** Makes a route collect the bodies that {@link #reserve} has admitted. */
     public static Route collect(Route route, int mostBytes) {
-        return route.handler(http -> of(http).ifPresentOrElse(RequestBody::collect, http::next))
+        return collect(route, mostBytes, LIMIT);
+    }
+
+    static Route collect(Route route, int mostBytes, Duration timeout) {
+        return route.handler(http -> of(http).ifPresentOrElse(body -> body.read(timeout), http::next))
                 .failureHandler(http -> ProblemResponses.fail(http, mostBytes));
     }
 
@@ -116,7 +120,7 @@ public final class RequestBody {
         return false;
     }
 
-    private void collect() {
+    private void read(Duration timeout) {
         HttpServerRequest request = http.request();
         String expect = request.getHeader(HttpHeaders.EXPECT);
         if (over) {
@@ -129,7 +133,7 @@ public final class RequestBody {
         if (expect != null && request.version() != HttpVersion.HTTP_1_0) {
             http.response().writeContinue();
         }
-        long timer = http.vertx().setTimer(LIMIT.toMillis(), _ -> endLate());
+        long timer = http.vertx().setTimer(timeout.toMillis(), _ -> endLate());
         Answers.whenOver(http, () -> http.vertx().cancelTimer(timer));
         request.handler(this::add)
                 .endHandler(_ -> complete())

@@ -36,7 +36,7 @@ class Rechecks {
         return Math.max(USUAL_MILLIS, agents * MILLIS_FOR_EACH_AGENT);
     }
 
-    private void begin(RoutingContext http, Runnable end, LongSupplier periodMillis) {
+    void begin(RoutingContext http, Runnable end, LongSupplier periodMillis) {
         if (!guard.isOpen()) {
             Timer timer = new Timer(http, end, periodMillis);
             // random, because the streams of a failed node all arrive at once

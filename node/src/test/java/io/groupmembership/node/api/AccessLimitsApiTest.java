@@ -128,7 +128,7 @@ class AccessLimitsApiTest {
         assertThat(lines).allMatch(line -> !line.path("reason").asText().isEmpty());
     }
 
-    /** The file is read every 10 s, and a stream asks every 30 s. */
+    /** The node reloads the file every 10 s. */
     @Test
     void aStreamEndsWhenItsRightIsWithdrawn() throws Exception {
         String policy = Files.readString(PolicyNode.file());

@@ -195,12 +195,11 @@ class KeyValueApiTest {
     }
 
     @Test
-    void keysAreListedAThousandAtATime() {
+    void keysAreListedAThousandAtATime() throws IOException {
         for (int i = 0; i <= KeysResource.MOST; i++) {
-            given().body("")
-                    .put("/v1/namespaces/many/kv/k" + (10_000 + i))
-                    .then()
-                    .statusCode(201);
+            // RestAssured needs far more processor time for a request than the node does
+            String put = "PUT /v1/namespaces/many/kv/k" + (10_000 + i) + " HTTP/1.1\nContent-Length: 0";
+            assertThat(RawHttp.exchange(RestAssured.port, put)).startsWith("HTTP/1.1 201");
         }
 
         given().get("/v1/namespaces/many/kv")

@@ -1,7 +1,10 @@
 package io.groupmembership.node.api;
 
+import io.groupmembership.node.watch.FrequentRechecks;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** A {@link PolicyNode} where a caller may send {@value #CALLER_RATE} requests a second. */
 public final class LimitedNode extends PolicyNode {
@@ -12,5 +15,12 @@ public final class LimitedNode extends PolicyNode {
         Map<String, String> overrides = new HashMap<>(super.getConfigOverrides());
         overrides.put("gm.caller-rate", String.valueOf(CALLER_RATE));
         return overrides;
+    }
+
+    @Override
+    public Set<Class<?>> getEnabledAlternatives() {
+        Set<Class<?>> alternatives = new HashSet<>(super.getEnabledAlternatives());
+        alternatives.add(FrequentRechecks.class);
+        return alternatives;
     }
 }
