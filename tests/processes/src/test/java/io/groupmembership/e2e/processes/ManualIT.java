@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -7,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +26,23 @@ class ManualIT {
 
     private static Terminal terminal(OwnMachine machine) throws IOException {
         return Terminal.open(machine.inside(), directory);
+    }
+
+    @Test
+    void theExampleOfTheReadmeRunsOnBothMembers(@TempDir Path own) throws Exception {
+        OwnMachine machine = OwnMachine.start(own);
+        Files.createSymbolicLink(own.resolve("gm"), Home.gm());
+        Matcher example = Pattern.compile("(?s)## Without Kubernetes\n.*?```sh\n(.*?)```")
+                .matcher(Files.readString(Home.PATH.resolve("README.md")));
+        assertThat(example.find()).isTrue();
+        Terminal terminal = Terminal.open(machine.inside(), own);
+
+        for (String line : example.group(1).lines().toList()) {
+            terminal.type(new ManualCommand(line, ""));
+        }
+
+        terminal.awaitLine("a works");
+        terminal.awaitLine("b works");
     }
 
     @Test
