@@ -157,7 +157,7 @@ public final class JoinStream implements Started.Part {
         assertThat(view.get("view").asLong() - before).isEqualTo(acknowledged.size());
     }
 
-    public Duration longestGap() {
+    private Duration longestGap() {
         return Duration.ofNanos(longestGapNanos.get());
     }
 

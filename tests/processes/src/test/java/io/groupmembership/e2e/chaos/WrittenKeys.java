@@ -11,13 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Some keys whose writes were acknowledged, with the versions that they got. */
-record WrittenKeys(Map<String, String> versions) {
-    static String path(String key) {
+public record WrittenKeys(Map<String, String> versions) {
+    public static String path(String key) {
         return "/v1/namespaces/default/kv/" + key;
     }
 
     /** @param scope what the keys begin with; nobody else writes there */
-    static WrittenKeys put(NodeApi node, String scope, int count) throws IOException, InterruptedException {
+    public static WrittenKeys put(NodeApi node, String scope, int count) throws IOException, InterruptedException {
         Map<String, String> versions = new LinkedHashMap<>();
         for (int i = 1; i <= count; i++) {
             String key = scope + "/" + i;
@@ -29,7 +29,7 @@ record WrittenKeys(Map<String, String> versions) {
     }
 
     /** Waits until the node answers, and has them all as they were written. */
-    void assertAllOn(NodeApi node) throws IOException, InterruptedException {
+    public void assertAllOn(NodeApi node) throws IOException, InterruptedException {
         awaitAnswer(node, versions.keySet().iterator().next());
         for (Map.Entry<String, String> written : versions.entrySet()) {
             Answer answer = node.get(path(written.getKey()));

@@ -17,11 +17,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** People choose where the work runs, with real agents and commands. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
 @Needs("cc")
 class ChoosingIT {
@@ -29,10 +33,24 @@ class ChoosingIT {
     static Path directory;
 
     private static ProcessCluster cluster;
+    private static AgentProcess preferred;
+    private static AgentProcess passedOver;
 
     @BeforeAll
-    static void startCluster() throws Exception {
+    static void startClusterAndRestartAPreferredLeader() throws Exception {
         cluster = ProcessCluster.create(directory).startAll();
+
+        // for the last test: a member preempts only after it has stood by for 30 s, and the other tests run meanwhile
+        Group group = new Group(cluster, "ranked").withPolicy(Group.PATIENT);
+        assertThat(gm("policy", "ranked", "--preempt").out()).contains("takes the lead back");
+        AgentProcess a = join("ranked", "a", "--while-leader", "--priority", "9");
+        passedOver = join("ranked", "b", "--while-leader");
+        AgentProcess c = join("ranked", "c", "--while-leader", "--priority", "5");
+        group.awaitView("b is passed over", view -> view.get("members").get(1).has("leadOrder"));
+
+        a.terminate();
+        awaitWork(c);
+        preferred = join("ranked", "a", "--while-leader", "--priority", "9");
     }
 
     private static GmRun gm(String... arguments) throws IOException, InterruptedException {
@@ -76,20 +94,10 @@ class ChoosingIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void theBestMemberIsNextAndTakesTheLeadBackIfThePolicySaysSo() throws Exception {
-        Group group = new Group(cluster, "ranked").withPolicy(Group.PATIENT);
-        assertThat(gm("policy", "ranked", "--preempt").out()).contains("takes the lead back");
-        AgentProcess a = join("ranked", "a", "--while-leader", "--priority", "9");
-        AgentProcess b = join("ranked", "b", "--while-leader");
-        AgentProcess c = join("ranked", "c", "--while-leader", "--priority", "5");
-        group.awaitView("b is passed over", view -> view.get("members").get(1).has("leadOrder"));
-
-        a.terminate();
-        awaitWork(c);
-        AgentProcess again = join("ranked", "a", "--while-leader", "--priority", "9");
-
-        await().atMost(ProcessCluster.LIMIT.multipliedBy(2)).until(again::output, out -> out.contains("works"));
-        assertThat(b.output()).doesNotContain("leading");
+        await().atMost(ProcessCluster.LIMIT.multipliedBy(2)).until(preferred::output, out -> out.contains("works"));
+        assertThat(passedOver.output()).doesNotContain("leading");
     }
 
     @Test

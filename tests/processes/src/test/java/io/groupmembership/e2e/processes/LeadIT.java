@@ -98,6 +98,18 @@ class LeadIT {
             return this;
         }
 
+        /** Adds a lease without a listener, which never acknowledges. */
+        Member withSilentReader() {
+            leases.add(Lease.of(api.base()));
+            return this;
+        }
+
+        void awaitAllLeasesLead() {
+            await().atMost(LIMIT)
+                    .until(() ->
+                            leases.stream().allMatch(lease -> lease.leadership().isPresent()));
+        }
+
         Gain nextGain() throws InterruptedException {
             Gain gain = gains.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
             return Objects.requireNonNull(gain, () -> "the application of " + agent.id() + " does not get the lead");
@@ -292,10 +304,44 @@ class LeadIT {
         if (!SOAK) {
             group.withPolicy(Group.QUICK);
         }
-        List<Member> pair = List.of(new Member(group, "a").listening(), new Member(group, "b").listening());
-        pair.forEach(member -> member.leases.add(Lease.of(member.api.base())));
+        Member a = new Member(group, "a").listening().withSilentReader();
+        Member b = new Member(group, "b").listening();
+        long first = a.nextGain().token();
+        a.promisedUntil();
+        a.awaitAllLeasesLead();
 
-        handOver("without an acknowledgement", pair, SOAK ? 7 : 1);
+        assertThat(gm("drain", group.name(), "a"))
+                .isEqualTo(
+                        "a is drained. It leads unacknowledged until its application has stopped leading, or its lease ends\n");
+
+        long second = b.nextGain().token();
+        assertThat(a.leases).allMatch(lease -> lease.leadership().isEmpty());
+        assertThat(second).isGreaterThan(first);
+        JsonNode view = group.view();
+        assertThat(view.get("leader").asText()).isEqualTo("b");
+        assertThat(Group.incarnations(view)).isEqualTo(Map.of("a", first, "b", second));
+        JsonNode self = a.api.get("/v1/self").json();
+        assertThat(self.get("leader").asBoolean()).isFalse();
+        assertThat(self.get("state").asText()).isEqualTo("member");
+
+        assertThat(gm("drain", group.name(), "a", "--undo")).isEqualTo("a gets work again\n");
+        group.awaitView(
+                "a has a new token", later -> a.entry(later).path("leadOrder").asLong() > second);
+        b.agent.terminate();
+
+        a.promisedUntil();
+        assertThat(a.api.get("/v1/self").json().get("incarnation").asLong()).isGreaterThan(second);
+        if (SOAK) {
+            handOver(
+                    "without an acknowledgement",
+                    List.of(a, new Member(group, "c").listening().withSilentReader()),
+                    7);
+        }
+    }
+
+    private static String gm(String... arguments) throws IOException, InterruptedException {
+        return GmRun.of(directory, Map.of("GM_SERVER", cluster.urls()), arguments)
+                .out();
     }
 
     /** Drains the two in turn, and prints the time from each request to the other application's callback. */
@@ -304,9 +350,7 @@ class LeadIT {
         List<Double> millis = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             Member leader = pair.get(i % 2);
-            await().atMost(LIMIT)
-                    .until(() -> leader.leases.stream()
-                            .allMatch(lease -> lease.leadership().isPresent()));
+            leader.awaitAllLeasesLead();
             long begunNanos = BootClock.system().nanos();
             leader.drain();
             Gain gain = pair.get(1 - i % 2).nextGain();

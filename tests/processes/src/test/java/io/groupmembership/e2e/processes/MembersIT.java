@@ -8,12 +8,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Started;
-import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents and plain programs come, go, and are killed. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
 @Needs("cc")
 class MembersIT {
@@ -38,10 +39,24 @@ class MembersIT {
     static Path directory;
 
     private static ProcessCluster cluster;
+    private static Duplicates twins;
+    private static Duplicates impatient;
+
+    /** Two agents with one name. The second waits 10 s before it asks to replace the first. */
+    private record Duplicates(Group group, AgentProcess first, long firstIncarnation, AgentProcess second) {
+        static Duplicates start(Group group, String id) throws IOException {
+            AgentProcess first = agent(group, id);
+            long incarnation = first.incarnation();
+            return new Duplicates(group, first, incarnation, agent(group, id));
+        }
+    }
 
     @BeforeAll
     static void start() throws Exception {
         cluster = ProcessCluster.create(directory).startAll();
+        // their tests come last, so that the others run while they wait
+        twins = Duplicates.start(new Group(cluster, "twins").withPolicy(Group.QUICK), "t");
+        impatient = Duplicates.start(new Group(cluster, "impatient").withPolicy(Group.PATIENT), "i");
     }
 
     private static AgentProcess agent(Group group, String id, String... more) throws IOException {
@@ -101,7 +116,7 @@ class MembersIT {
     }
 
     @Test
-    void aKilledMemberThatStartsAgainRejoinsWithAHigherIncarnation() throws Exception {
+    void aKilledMemberRejoinsWithAHigherIncarnationAndLeavesWhenItsCommandExits() throws Exception {
         // given
         Group group = new Group(cluster, "phoenix").withPolicy(Group.QUICK);
         AgentProcess first = agent(group, "p");
@@ -119,10 +134,14 @@ class MembersIT {
         // when it comes back after it was removed
         second.kill();
         group.awaitView("nobody", view -> view.get("members").isEmpty());
-        AgentProcess third = agent(group, "p");
+        AgentProcess third = agent(group, "p", "--", "sh", "-c", "echo runs as $GM_INCARNATION; exit 7");
 
         // then
         assertThat(third.incarnation()).isGreaterThan(after);
+        assertThat(third.exitStatus()).isEqualTo(7);
+        assertThat(third.output()).contains("runs as " + third.incarnation());
+        assertThat(group.awaitRemoval("p").get("reason").asText()).isEqualTo("left");
+        assertThat(group.view().get("members")).isEmpty();
     }
 
     @Test
@@ -140,78 +159,15 @@ class MembersIT {
         assertThat(sleeper.output()).contains("removed sleepers/s incarnation " + before);
     }
 
-    private static GmRun drain(String group, String... more) throws Exception {
-        String[] arguments =
-                Stream.concat(Stream.of("drain", group, "a"), Stream.of(more)).toArray(String[]::new);
-        return GmRun.of(directory, Map.of("GM_SERVER", cluster.urls()), arguments);
-    }
-
     @Test
-    void aDrainedLeaderHandsTheLeadOnOnceItsApplicationKnowsAndGetsALargerTokenLater() throws Exception {
-        // given
-        Group group = new Group(cluster, "drained").withPolicy(Group.QUICK);
-        int port = FreePorts.next();
-        NodeApi application = new NodeApi(URI.create("http://127.0.0.1:" + port));
-        AgentProcess first = agent(group, "a", "--listen", "127.0.0.1:" + port);
-        long before = first.incarnation();
-        AgentProcess second = agent(group, "b");
-        long other = second.incarnation();
-        await("the application is told that it leads")
-                .until(() -> application.get("/v1/self").json().get("leader").asBoolean());
-
-        // when
-        GmRun drained = drain("drained");
-
-        // then
-        assertThat(drained.out())
-                .isEqualTo(
-                        "a is drained. It leads drained until its application has stopped leading, or its lease ends\n");
-        JsonNode handed = group.awaitView(
-                "another leader", view -> view.get("leader").asText().equals("b"));
-        assertThat(Group.incarnations(handed)).isEqualTo(Map.of("a", before, "b", other));
-        JsonNode self = application.get("/v1/self").json();
-        assertThat(self.get("leader").asBoolean()).isFalse();
-        assertThat(self.get("state").asText()).isEqualTo("member");
-
-        // when
-        assertThat(drain("drained", "--undo").out()).isEqualTo("a gets work again\n");
-        group.awaitView(
-                "it may lead again",
-                view -> view.get("members").get(0).path("leadOrder").asLong() > other);
-        second.terminate();
-
-        // then
-        await("it leads with another token").atMost(ProcessCluster.LIMIT).until(() -> {
-            JsonNode now = application.get("/v1/self").json();
-            return now.get("leader").asBoolean() && now.get("incarnation").asLong() > other;
-        });
-    }
-
-    @Test
-    void anAgentReturnsTheExitCodeOfItsCommandAndLeaves() throws Exception {
-        Group group = new Group(cluster, "commands").withPolicy(Group.QUICK);
-
-        AgentProcess agent = agent(group, "c", "--", "sh", "-c", "echo runs as $GM_INCARNATION; exit 7");
-
-        assertThat(agent.exitStatus()).isEqualTo(7);
-        assertThat(agent.output()).contains("runs as " + agent.incarnation());
-        assertThat(group.awaitRemoval("c").get("reason").asText()).isEqualTo("left");
-        assertThat(group.view().get("members")).isEmpty();
-    }
-
-    @Test
+    @Order(Integer.MAX_VALUE)
     void theSecondAgentUnderOneNameTakesThePlaceAndTheFirstEndsForGood() throws Exception {
-        // given
-        Group group = new Group(cluster, "twins").withPolicy(Group.QUICK);
-        AgentProcess first = agent(group, "t");
-        long before = first.incarnation();
+        Group group = twins.group();
+        AgentProcess first = twins.first();
+        AgentProcess second = twins.second();
 
-        // when
-        AgentProcess second = agent(group, "t");
-
-        // then
         long after = second.incarnation();
-        assertThat(after).isGreaterThan(before);
+        assertThat(after).isGreaterThan(twins.firstIncarnation());
         assertThat(first.exitStatus()).isEqualTo(3);
         assertThat(first.output()).contains("reason replaced");
         JsonNode view = group.awaitView(
@@ -224,28 +180,26 @@ class MembersIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void anAgentThatIsStoppedWhileItWaitsForItsPredecessorNeverComesIn() throws Exception {
         // given
-        Group group = new Group(cluster, "impatient");
-        AgentProcess first = agent(group, "i");
-        long before = first.incarnation();
-        // while the first still runs: a dead one could be removed before a slow second one asks for its place
-        AgentProcess second = agent(group, "i");
+        Group group = impatient.group();
+        AgentProcess second = impatient.second();
         await("the second waits for its place")
                 .atMost(ProcessCluster.LIMIT)
                 .until(() -> second.output().contains("waiting until the lease of another process"));
 
         // when
-        first.kill();
         second.terminate();
+        assertThat(second.exitStatus()).isZero();
+        impatient.first().terminate();
 
         // then
-        assertThat(second.exitStatus()).isZero();
         group.awaitView("nobody", view -> view.get("members").isEmpty());
         assertThat(group.view().get("view").asLong())
                 .as("views: it came, it went")
                 .isEqualTo(2);
-        assertThat(group.awaitRemoval("i").get("incarnation").asLong()).isEqualTo(before);
+        assertThat(group.awaitRemoval("i").get("incarnation").asLong()).isEqualTo(impatient.firstIncarnation());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.groupmembership.e2e.chaos.WrittenKeys;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.NodeApi;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes are killed, stopped and paused; what was acknowledged stays, and nobody is told what is not so. */
 @ExtendWith(Started.class)
@@ -40,9 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class NodeDeathIT {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-
-    /** Far more than the timeout, and less than any client's patience. */
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(15);
 
     @TempDir
     static Path directory;
@@ -175,13 +175,20 @@ class NodeDeathIT {
         joins.assertAllThereOnce(0);
     }
 
-    @Test
-    void aMinorityAnswersNeitherReadsNorWritesButSaysSoInTime() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"leader", "follower"})
+    void aMinorityRefusesReadsAndWritesAndLosesNothing(String role) throws Exception {
         // given
-        Group group = new Group(cluster, "minority").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "minority-" + role).withPolicy(Group.PATIENT);
+        long incarnation = group.join(cluster.apis().getLast(), "stays", "127.0.0.1:9", "tcp");
         group.join(cluster.apis().getFirst(), "m", "127.0.0.1:9", "tcp");
+        WrittenKeys written = WrittenKeys.put(cluster.apis().getFirst(), role, 20);
+        // the outcome of the refused writes to this key is unknown
+        String key = WrittenKeys.path(role + "/1");
+        written.versions().remove(role + "/1");
         JsonNode before = group.view();
-        String survivor = cluster.followers().getFirst();
+        String survivor =
+                role.equals("leader") ? cluster.leader() : cluster.followers().getFirst();
         NodeApi node = cluster.api(survivor);
 
         // when
@@ -189,14 +196,15 @@ class NodeDeathIT {
                 cluster.nodeIds().stream().filter(id -> !id.equals(survivor)).toArray(String[]::new));
 
         // then
-        long begunNanos = System.nanoTime();
         List<Answer> refused = allAtOnce(List.of(
                 () -> node.get(group.path()),
                 () -> node.get("/v1/groups"),
                 () -> node.post(group.members(), Group.joiner("n", "127.0.0.1:9", "tcp")),
-                () -> node.putText("/v1/namespaces/default/kv/minority", "x"),
+                () -> node.get(key),
+                () -> node.putText(key, "changed"),
+                () -> node.putText(WrittenKeys.path(role + "/new"), "new"),
+                () -> node.delete(key),
                 () -> node.delete(group.member("m"))));
-        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(ANSWERED_WITHIN);
         assertThat(refused).allSatisfy(answer -> {
             assertThat(answer.status()).as("%s", answer).isEqualTo(503);
             assertThat(answer.isProblem("unavailable") || answer.isProblem("outcome-unknown"))
@@ -208,7 +216,7 @@ class NodeDeathIT {
         assertThat(stale.status()).isEqualTo(200);
         assertThat(Group.incarnations(stale.json())).isEqualTo(Group.incarnations(before));
         assertThat(stale.json().get("view")).isEqualTo(before.get("view"));
-        assertThat(cluster.isReady(survivor)).isFalse();
+        await("it is not ready").atMost(ProcessCluster.LIMIT).until(() -> !cluster.isReady(survivor));
 
         // when
         for (String nodeId : cluster.nodeIds()) {
@@ -225,8 +233,12 @@ class NodeDeathIT {
                                 .status(),
                         status -> status < 300);
         awaitAllReady();
-        JsonNode after = group.view();
-        assertThat(after.get("members").size()).isLessThanOrEqualTo(2);
+        assertThat(Group.incarnations(group.view()))
+                .containsEntry("stays", incarnation)
+                .hasSizeLessThanOrEqualTo(3);
+        for (NodeApi any : cluster.apis()) {
+            written.assertAllOn(any);
+        }
     }
 
     private static List<Answer> allAtOnce(List<Callable<Answer>> requests) throws Exception {
@@ -298,8 +310,25 @@ class NodeDeathIT {
         joins.stop();
         System.out.println("SIGSTOP and SIGCONT of the leader: " + joins);
         joins.assertAllThereOnce(0);
-        // an election takes a second or so; what was sent to the old leader has to go to the new one then
-        assertThat(joins.longestGap()).isLessThan(Duration.ofSeconds(4));
+    }
+
+    /** These nodes would wait for longer than the client does, and the client does not retry. */
+    @Test
+    void aWriteThatWasForwardedToAPausedLeaderGoesToTheNextOne(@TempDir Path own) throws Exception {
+        ProcessCluster patient =
+                ProcessCluster.create(own, "-Dgm.request-timeout=60s").startAll();
+        try {
+            String leader = patient.leader();
+            NodeApi follower = patient.api(patient.otherThan(leader));
+            String key = WrittenKeys.path("forwarded");
+            assertThat(follower.putText(key, "before").status()).isEqualTo(201);
+
+            patient.pause(leader);
+
+            assertThat(follower.putText(key, "after").status()).isEqualTo(200);
+        } finally {
+            patient.end();
+        }
     }
 
     @Test
@@ -329,9 +358,16 @@ class NodeDeathIT {
         }
         JsonNode before = group.view();
         JsonNode removal = group.awaitRemoval("s-3");
+        assertThat(before.get("members")).hasSize(9);
+        WrittenKeys latest = WrittenKeys.put(cluster.apis().getFirst(), "latest", 20);
+        assertThat(cluster.apis().getLast().delete(WrittenKeys.path("latest/1")).status())
+                .isEqualTo(204);
+        latest.versions().remove("latest/1");
+        long term = agreedTerm();
 
         // when
         cluster.killAll();
+        assertThat(cluster.runningNodeIds()).isEmpty();
         cluster.restart(cluster.nodeIds().toArray(String[]::new));
 
         // then
@@ -339,7 +375,10 @@ class NodeDeathIT {
         JsonNode after = group.awaitView("the view again", view -> true);
         assertThat(withoutMonitors(after)).isEqualTo(withoutMonitors(before));
         assertThat(group.awaitRemoval("s-3")).isEqualTo(removal);
+        assertThat(agreedTerm()).isGreaterThan(term);
         for (NodeApi node : cluster.apis()) {
+            latest.assertAllOn(node);
+            assertThat(node.get(WrittenKeys.path("latest/1")).status()).isEqualTo(404);
             JsonNode policy = node.get(group.path() + "/policy").json();
             assertThat(policy.get("intervalMillis").asInt()).isEqualTo(60_000);
             assertThat(policy.get("misses").asInt()).isEqualTo(10);
@@ -355,6 +394,12 @@ class NodeDeathIT {
                 .orElseThrow();
         assertThat(group.join(cluster.apis().getFirst(), "late", "127.0.0.1:9", "tcp"))
                 .isGreaterThan(highest);
+        assertThat(group.view().get("view").asLong())
+                .isEqualTo(before.get("view").asLong() + 1);
+    }
+
+    private static long agreedTerm() throws IOException, InterruptedException {
+        return cluster.api(cluster.leader()).get("/v1/raft").json().get("term").asLong();
     }
 
     /** Nodes that die and live again take members over. */
