@@ -27,7 +27,7 @@ class AgentMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(ShardMutation mutation) {
-        assertThat(Plan.seeds(0, SEEDS)
+        assertThat(Plan.seedsWithHints(0, SEEDS, 26)
                         .mapToObj(seed -> Simulation.run(Plan.ofAgents(seed), mutation.parts()))
                         .flatMap(outcome -> outcome.violation().stream())
                         .anyMatch(violation -> violation.startsWith(mutation.property())))

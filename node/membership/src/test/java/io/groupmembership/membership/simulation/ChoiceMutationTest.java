@@ -70,7 +70,7 @@ class ChoiceMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(mutation.from(), SEEDS)
+        assertThat(Plan.seedsWithHints(mutation.from(), SEEDS, 52)
                         .mapToObj(seed -> Simulation.run(Plan.ofChoices(seed), mutation.parts()))
                         .flatMap(outcome -> outcome.violation().stream())
                         .anyMatch(violation -> violation.startsWith(mutation.property())))

@@ -359,6 +359,11 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return LongStream.range(from, from + count);
     }
 
+    /** The same seeds, but first those that found a rare violation before. A stale hint costs only time. */
+    static LongStream seedsWithHints(long from, long count, long... hints) {
+        return LongStream.concat(LongStream.of(hints), seeds(from, count));
+    }
+
     /** As Java, to be pasted into {@link RegressionTest}. */
     String toJava() {
         String list = faults.stream()

@@ -19,7 +19,7 @@ class ShardMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(ShardMutation mutation) {
-        assertThat(Plan.seeds(0, 2 * SEEDS)
+        assertThat(Plan.seedsWithHints(0, 2 * SEEDS, 36, 42, 65, 90)
                         .mapToObj(seed -> Simulation.run(Plan.ofShards(seed), mutation.parts()))
                         .flatMap(outcome -> outcome.violation().stream())
                         .anyMatch(violation -> violation.startsWith(mutation.property())))
