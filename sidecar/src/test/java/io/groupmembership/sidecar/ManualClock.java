@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that a test moves, as a suspended machine moves the real one. */
 public final class ManualClock implements LeaseClock {
-    private final AtomicLong now = new AtomicLong(1_000_000_000_000L);
+    /** Starts behind the real boot clock, even on a machine that has just booted: some tests use both. */
+    private final AtomicLong now = new AtomicLong(Duration.ofSeconds(5).toNanos());
 
     @Override
     public long nanos() {
