@@ -73,7 +73,12 @@ static int read_first_message(void) {
     int record;
     int only_first;
     int length;
-    if (recv(agent, message, sizeof message - 1, 0) <= 0
+    ssize_t received = recv(agent, message, sizeof message - 1, 0);
+    if (received == 0) {
+        // the agent was killed right after it had started the launcher
+        _exit(EXIT_SUCCESS);
+    }
+    if (received < 0
         || sscanf(message, "run %d %d %d %" SCNd64 " %" SCNd64 " %" SCNd64 " %n", &record, &run.stop_signal, &only_first,
                   &stop_time, &run.terminate_at, &run.kill_at, &length)
                != 6) {
@@ -115,12 +120,27 @@ static void read_messages(void) {
     }
 }
 
+// Replaces a pipe without a reader, or a terminal that has hung up: a script may stop at the first write that fails.
+static void discard_closed_output(void) {
+    for (int file = STDOUT_FILENO; file <= STDERR_FILENO; file++) {
+        struct pollfd output = {.fd = file};
+        if (poll(&output, 1, 0) == 1 && (output.revents & (POLLERR | POLLHUP)) != 0) {
+            int null = open("/dev/null", O_WRONLY);
+            dup2(null, file);
+            close(null);
+        }
+    }
+}
+
 static void start_stop_command(void) {
     char *arguments[] = {"sh", "-c", stop_command.script, NULL};
     stop_command.script = NULL;
     // the input belongs to the command
     close(STDIN_FILENO);
     open("/dev/null", O_RDONLY);
+    discard_closed_output();
+    // the reader may also go away later
+    signal(SIGPIPE, SIG_IGN);
     stop_command.kill_at = now() + STOP_COMMAND_LIMIT;
     stop_command.pid = processes_start("/bin/sh", arguments, true);
     stop_command.exit_code = stop_command.pid < 0 ? EXIT_CANNOT_START : NO_EXIT_CODE;
@@ -210,6 +230,8 @@ void run_for_agent(int socket, char **command) {
         finish();
     }
     record_count_runs(1);
+    // this may be the stop command of a run whose launcher was killed
+    discard_closed_output();
     // in the agent's process group, so that it has the terminal as if the agent were not there
     run_start(&run, program, command, false);
     if (run.pid < 0) {

@@ -33,6 +33,8 @@ abstract class AgentProcesses {
     /** The words before the agent's own. */
     List<String> prefix = List.of();
 
+    String launcherProgram = System.getProperty("gm.launcher");
+
     FakeNode node;
 
     @BeforeEach
@@ -69,7 +71,7 @@ abstract class AgentProcesses {
                 "-XX:+UseSerialGC",
                 "-Xmx32m",
                 "--enable-native-access=ALL-UNNAMED",
-                "-Dgm.launcher=" + System.getProperty("gm.launcher"),
+                "-Dgm.launcher=" + launcherProgram,
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.groupmembership.sidecar.Main",

@@ -43,6 +43,14 @@ class StopTest extends AgentProcesses {
                 "leadOrder":17}]}""".formatted(view, drained));
     }
 
+    private static void end(Process agent, String victim) throws IOException, InterruptedException {
+        switch (victim) {
+            case "agent" -> agent.destroyForcibly();
+            case "launcher" -> launcherOf(agent).destroyForcibly();
+            default -> signal(agent, "TERM");
+        }
+    }
+
     private boolean hasGivenUp() {
         return node.amendments().stream().map(Seen::body).anyMatch(body -> body.contains("\"lead\":false"));
     }
@@ -153,15 +161,61 @@ class StopTest extends AgentProcesses {
                         Stream.of(launcherOf(agent)), launcherOf(agent).descendants())
                 .toList();
 
-        switch (victim) {
-            case "agent" -> agent.destroyForcibly();
-            case "launcher" -> launcherOf(agent).destroyForcibly();
-            default -> signal(agent, "TERM");
-        }
+        end(agent, victim);
 
         awaitOut("demoted");
         awaitEnd(run);
         assertThat(outText()).isEqualTo("up\ndemoted\n");
+    }
+
+    /** This happens after Ctrl-C on {@code gm join ... | tee log}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"agent", "launcher", "nobody"})
+    void theStopCommandMayPrintAfterTheOutputHasLostItsReader(String victim) throws Exception {
+        Path demoted = directory.resolve("demoted");
+        prefix = List.of("bash", "-c", "exec \"$@\" > >(read -r line; exec <&-; echo $line)", "bash");
+        Process agent = leader(IDLE, "--stop-command", "echo demoting && touch " + demoted);
+
+        end(agent, victim);
+
+        await().atMost(LIMIT).until(() -> Files.exists(demoted));
+    }
+
+    @Test
+    void theStopCommandSurvivesIfTheOutputLosesItsReaderMeanwhile() throws Exception {
+        Path demoted = directory.resolve("demoted");
+        prefix = List.of("bash", "-c", "exec \"$@\" > >(read -r line; echo $line; read -r line)", "bash");
+        leader(IDLE, "--stop-command", "while echo demoting; do :; done; touch " + demoted);
+
+        view(10, true);
+
+        await().atMost(LIMIT).until(() -> Files.exists(demoted));
+    }
+
+    /** The script takes away the first message of a check's launcher, as if the agent had not sent it yet. */
+    @Test
+    void theCommandEndsIfTheAgentIsKilledWhileItStartsAnotherLauncher() throws Exception {
+        Path script = Files.writeString(directory.resolve("launcher"), """
+                #!/usr/bin/env bash
+                if [ -e "$0.armed" ]; then dd bs=8192 count=1 <&"$2" &>/dev/null; echo starting; fi
+                exec '%s' "$@"
+                """.formatted(launcherProgram));
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        launcherProgram = script.toString();
+        Process agent = member("--check", "true", "--on-fence", "stop", "--", "sh", "-c", IDLE);
+        awaitOut("up\n");
+        Files.createFile(directory.resolve("launcher.armed"));
+        awaitOut("starting\n");
+        List<ProcessHandle> started = agent.descendants().toList();
+
+        agent.destroyForcibly();
+
+        try {
+            awaitEnd(started);
+        } finally {
+            started.forEach(ProcessHandle::destroyForcibly);
+        }
+        assertThat(errText()).doesNotContain("another release");
     }
 
     @Test

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * agent. If the launcher is killed, this kills the command at once. Times are those of the boot clock.
  */
 final class Launched implements Run.Launcher {
+    /** A stop command must finish even if its output is closed. A launcher does the same when it starts one. */
+    private static final String IGNORE_SIGPIPE = "trap '' PIPE; ";
+
     private final LauncherLink link;
     private final Launch launch;
     private final Consumer<String> remarks;
@@ -112,7 +115,10 @@ final class Launched implements Run.Launcher {
             Optional<String> failure = script.isEmpty()
                     ? Optional.empty()
                     : ofStopCommand(Child.runScript(
-                                    script.get(), launch.environment(), Run.STOP_COMMAND_LIMIT, Run.STOP_COMMAND_LIMIT)
+                                    IGNORE_SIGPIPE + script.get(),
+                                    launch.environment(),
+                                    Run.STOP_COMMAND_LIMIT,
+                                    Run.STOP_COMMAND_LIMIT)
                             .orElse(Run.KILLED));
             return survivors.isEmpty()
                     ? failure

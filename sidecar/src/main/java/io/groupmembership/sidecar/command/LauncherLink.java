@@ -15,6 +15,7 @@ import java.util.Optional;
 final class LauncherLink {
     private static final int AF_UNIX = 1;
     private static final int SOCK_SEQPACKET = 5;
+    private static final int SOCK_CLOEXEC = 0x80000;
     private static final int DONT_WAIT_AND_NO_SIGNAL = 0x40 | 0x4000;
     private static final int MESSAGE_BYTES = 512;
 
@@ -26,7 +27,8 @@ final class LauncherLink {
     LauncherLink(List<String> command, Map<String, String> environment) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment pair = arena.allocate(JAVA_INT, 2);
-            if (Libc.call("socketpair", AF_UNIX, SOCK_SEQPACKET, 0, pair.address()) != 0) {
+            // a launcher that inherited the agent's end of a socket would hide the agent's death
+            if (Libc.call("socketpair", AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair.address()) != 0) {
                 throw new IOException("too many open files");
             }
             socket = pair.getAtIndex(JAVA_INT, 0);

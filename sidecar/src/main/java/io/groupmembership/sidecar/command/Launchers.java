@@ -61,13 +61,19 @@ final class Launchers {
 
     /** Returns the pid. The launcher inherits the socket, which this closes. */
     static long start(int socket, List<String> command, Map<String, String> environment) throws IOException {
+        // unlike the original, a duplicate stays open across exec
+        int inherited = Libc.call("dup", socket);
+        Libc.call("close", socket);
+        if (inherited < 0) {
+            throw new IOException("too many open files");
+        }
         try {
             return spawn(
-                    Stream.concat(Stream.of("--for-agent", Integer.toString(socket), "--"), command.stream())
+                    Stream.concat(Stream.of("--for-agent", Integer.toString(inherited), "--"), command.stream())
                             .toList(),
                     Environment.with(environment));
         } finally {
-            Libc.call("close", socket);
+            Libc.call("close", inherited);
         }
     }
 
