@@ -21,14 +21,6 @@ final class DockerEngine {
     /** How a command ended, and what it printed on both streams. */
     record Ended(int status, String output) {}
 
-    static boolean isThere() throws IOException, InterruptedException {
-        try {
-            return docker(List.of("version")).status() == 0;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     /** Loads an image and returns its name. */
     static String load(Path tar) throws IOException, InterruptedException {
         Ended ended = docker(List.of("load", "--quiet", "--input", tar.toString()));

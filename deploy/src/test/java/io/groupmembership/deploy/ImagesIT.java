@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.deploy.DockerEngine.Ended;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,13 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every image guarantees. */
-@Tag("long")
+@Needs({"docker", "musl"})
 class ImagesIT {
     private static final Path IMAGES = Path.of("target", "images");
     private static final String CACHE = "app/application.aot";
@@ -110,7 +110,6 @@ class ImagesIT {
     void theCacheIsUsedInAContainerAndHasNoMachineCode(String image) throws IOException, InterruptedException {
         ImageTar read = read(image);
         assumeTrue(read.names().contains(CACHE), "built without a cache");
-        assumeTrue(DockerEngine.isThere(), "no Docker engine");
         String loaded = DockerEngine.load(tar(image));
         List<String> entrypoint = ImageTar.texts(read.config().at("/config/Entrypoint"));
         String jar = entrypoint.getLast();
@@ -137,7 +136,6 @@ class ImagesIT {
 
     @Test
     void aSidecarWritesNowhere() throws IOException, InterruptedException {
-        assumeTrue(DockerEngine.isThere(), "no Docker engine");
         String sidecar = DockerEngine.load(tar("sidecar"));
 
         Ended helped = DockerEngine.run(sidecar, LIMIT, List.of(), List.of("--help"));
@@ -148,7 +146,6 @@ class ImagesIT {
 
     @Test
     void aNodeNeedsItsVolumeAndNothingElse() throws IOException, InterruptedException {
-        assumeTrue(DockerEngine.isThere(), "no Docker engine");
         String node = DockerEngine.load(tar("node"));
         List<String> volume = List.of("--tmpfs", "/data:uid=65532,gid=65532,mode=0700");
         List<String> settings =
@@ -166,7 +163,6 @@ class ImagesIT {
     /** OpenShift gives each namespace its own users, in the group root. */
     @Test
     void aNodeRunsAsAnyUser() throws IOException, InterruptedException {
-        assumeTrue(DockerEngine.isThere(), "no Docker engine");
         String node = DockerEngine.load(tar("node"));
         List<String> options = List.of(
                 "--user=1000640000:0",

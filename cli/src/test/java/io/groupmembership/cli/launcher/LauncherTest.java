@@ -163,7 +163,7 @@ final class LauncherTest extends FakeRepository {
     @Test
     void itBuildsOnceAndAgainOnlyWhenASourceIsNewer() throws Exception {
         Run first = gm("groups", "-A");
-        assertThat(first.err()).contains("building (the first time takes about a minute)…");
+        assertThat(first.err()).contains("building (the first time takes a few minutes)…");
         assertThat(first.out()).contains("-Dgm.home=" + home.toRealPath()).contains(CLI_JAR + " groups -A");
         assertThat(builds()).isEqualTo(1);
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.groupmembership.distribution.Installation.Ended;
 import io.groupmembership.distribution.Installation.Running;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The archive alone does the main job: three nodes run, a member joins, is seen, and leaves. */
-@Tag("long")
+@Needs("musl")
 final class ArchiveIT {
     private static final int PORTS_OF_THREE_NODES = 60;
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -3,6 +3,7 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class ApiServerOutageIT {
     private static final String DIRECTORY = "/var/lib/api-server-outage";
     private static final int OUTAGE_SECONDS = 90;

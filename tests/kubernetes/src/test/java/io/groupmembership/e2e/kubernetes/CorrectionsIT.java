@@ -3,12 +3,14 @@ package io.groupmembership.e2e.kubernetes;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.testing.Needs;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Kubernetes can't do for a cluster is in its status, and correcting the cluster or its surroundings is all it takes. */
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class CorrectionsIT {
     @Test
     void aStorageClassThatDoesNotExist() {

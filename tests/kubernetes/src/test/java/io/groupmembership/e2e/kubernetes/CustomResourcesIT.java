@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.groupmembership.testing.Needs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every rule of the custom resources, as the API server carries it out. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class CustomResourcesIT {
     private static final Path FIXTURES = Path.of(System.getProperty("gm.home", "../.."))
             .toAbsolutePath()

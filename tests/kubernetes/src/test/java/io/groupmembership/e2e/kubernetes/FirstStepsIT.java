@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.SecondTry;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @SecondTry("a kubelet that shares two cores with 25 pods can kill one before it has said goodbye")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class FirstStepsIT {
     private final Namespace namespace = new Namespace("first-steps");
 

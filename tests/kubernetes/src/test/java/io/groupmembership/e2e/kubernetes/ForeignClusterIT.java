@@ -3,6 +3,7 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import org.testcontainers.k3s.K3sContainer;
 
 /** The tests never contact the cluster of the user's shell. A listener takes its place, and counts connections. */
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class ForeignClusterIT {
     private final AtomicInteger connections = new AtomicInteger();
     private ServerSocket listener;

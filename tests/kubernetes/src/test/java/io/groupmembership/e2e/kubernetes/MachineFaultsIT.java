@@ -11,6 +11,7 @@ import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.client.WatchStream;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,6 +39,7 @@ import org.testcontainers.k3s.K3sContainer;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class MachineFaultsIT {
     private static final String GROUP = "payments";
     private static final String FOLLOWING = GROUP + "-members";

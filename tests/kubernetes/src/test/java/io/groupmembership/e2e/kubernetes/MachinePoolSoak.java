@@ -8,6 +8,7 @@ import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class MachinePoolSoak {
     private static final int PODS = 6;
     private static final String GROUP = "payments";

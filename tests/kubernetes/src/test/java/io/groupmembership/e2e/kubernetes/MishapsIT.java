@@ -3,6 +3,7 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.testing.Needs;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class MishapsIT {
     private final SystemDeployment operator = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("mishaps");

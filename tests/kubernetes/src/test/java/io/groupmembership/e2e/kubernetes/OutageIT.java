@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.e2e.client.Group;
+import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 /** All nodes and the operator are away for a while: what there is goes on, what is new waits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class OutageIT {
     /** Three leases long, so that whoever counts silence against members would have removed them. */
     private static final Duration OUTAGE = Duration.ofSeconds(45);

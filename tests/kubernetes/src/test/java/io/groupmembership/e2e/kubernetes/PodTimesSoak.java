@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.client.GroupWatch;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
  * what pods that wait cost the API server. It prints figures: {@code ./gm test PodTimesSoak}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class PodTimesSoak {
     private static final int PODS = 20;
     private static final int WAITING = 1_000;

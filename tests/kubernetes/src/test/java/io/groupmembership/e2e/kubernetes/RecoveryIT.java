@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.groupmembership.e2e.client.Group;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of three volumes of a cluster with everything at its default are wiped, and a person recovers it with gm. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class RecoveryIT {
     /** Incarnations and views of the first recovery epoch are larger, those from before are smaller. */
     private static final long EPOCH_1 = 1L << 40;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.JoinStream;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class ScalingIT {
     /**
      * With {@link #REST} between two joins of a client: ten joins a second. All of them are monitored until the end, and

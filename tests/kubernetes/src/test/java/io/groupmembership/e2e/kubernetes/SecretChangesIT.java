@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.e2e.client.SteadyRequests;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is secret changes, or ought to, while there are members: nobody notices. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class SecretChangesIT {
     /**
      * Longer than it takes until a changed Secret is in use: this kubelet looks every 4 s, half of it more at most, and

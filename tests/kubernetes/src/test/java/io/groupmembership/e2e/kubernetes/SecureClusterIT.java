@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReview;
 import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster of which nothing is said but how many nodes it has: nobody joins, reads or removes who may not. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class SecureClusterIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FORGED = 20;

@@ -9,6 +9,7 @@ import io.groupmembership.client.MembershipClient;
 import io.groupmembership.client.RefusedException;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The application of the Spring guide, built with Java 17 from the release's libraries, on a cluster with the defaults. */
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba", "java17"})
 class SpringIT {
     private static final Path PAGE = Kubernetes.HOME.resolve("docs/spring.md");
     private static final String PAYMENTS = """

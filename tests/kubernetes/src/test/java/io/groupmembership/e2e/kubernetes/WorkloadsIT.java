@@ -3,6 +3,7 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Probes, trials, policies and the host's network, in the shapes that other people's workloads have. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class WorkloadsIT {
     private static final String SERVES = "exec httpd -f -p 8080 -h /bin";
     private static final String READY = "readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}";
