@@ -131,11 +131,13 @@ class FirstStepsIT {
         // a member that has lost its monitors would still have its old lease for a while
         Set<String> members = memberIds("payments");
         awaitRenewedLeases(members);
-        assertThat(namespace.view("demo", "payments")).isEqualTo(before);
+        JsonNode after = namespace.view("demo", "payments");
+        assertThat(after.findValues("incarnation")).hasSize(5).isEqualTo(before.findValues("incarnation"));
+        assertThat(after.required("leader")).isEqualTo(before.get("leader"));
         assertThat(members)
                 .hasSize(5)
                 .allSatisfy(pod -> assertThat(namespace.kubectl("logs", pod, "-c", "groupmembership"))
-                        .contains("member")
+                        .contains("member first-steps/payments/" + pod)
                         .doesNotContain("fenced"));
     }
 

@@ -114,11 +114,14 @@ final class Namespace implements AutoCloseable {
                                 .filter(NodeStatus::inConfiguration)
                                 .map(NodeStatus::nodeId))
                         .containsExactlyInAnyOrderElementsOf(nodeIds));
-        JsonNode raft = get(cluster, "/v1/raft");
-        assertThat(raft.get("peers").findValuesAsText("peerId"))
-                .map(peerId -> peerId.substring(0, peerId.indexOf('.')))
-                .containsExactlyInAnyOrderElementsOf(nodeIds);
-        assertThat(raft.get("oldPeers")).isEmpty();
+        // the node that answers may be a follower that lags
+        Awaitility.await("Raft has the nodes").atMost(PATIENCE).untilAsserted(() -> {
+            JsonNode raft = get(cluster, "/v1/raft");
+            assertThat(raft.get("peers").findValuesAsText("peerId"))
+                    .map(peerId -> peerId.substring(0, peerId.indexOf('.')))
+                    .containsExactlyInAnyOrderElementsOf(nodeIds);
+            assertThat(raft.get("oldPeers")).isEmpty();
+        });
     }
 
     /** Waits until the Group shows so many members. */
