@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The ports of the nodes of a cluster on this machine. */
 public final class LocalPorts {
-    /** Free ports are chosen from here up, below the range that systems use for outgoing connections. */
-    private static final int FREE_FROM = 11_000;
+    /**
+     * Free ports are chosen from here up, below the range that systems use for outgoing connections.
+     * The volumes of old releases in the tests have fixed ports below this one.
+     */
+    private static final int FREE_FROM = 12_000;
 
-    private static final int RANGES = 10;
+    private static final int RANGES = 9;
     private static final int RANGE_PORTS = 1_000;
     private static final int FREE_ATTEMPTS = 200;
 

@@ -105,6 +105,7 @@ final class TestCommandTest extends FakeRepository {
         assertThat(classesOf("test", "--fast")).containsExactly("UnitTest");
         assertThat(classesOf("test", "node")).containsExactly("ServerTest", "GuaranteeIT", "ProcessIT");
         assertThat(classesOf("test", "--all")).hasSize(5).doesNotContain("DaySoak");
+        assertThat(classesOf("test", "--all", "DaySoak")).containsExactly("DaySoak");
     }
 
     @Test
@@ -187,7 +188,8 @@ final class TestCommandTest extends FakeRepository {
         Path named = Files.createFile(home.resolve("named"));
         gm("test", "PodsIT", "--kubeconfig", "named");
         assertThat(seen).hasContent("|" + named.toRealPath());
-        assertThat(gm("test", "--kubeconfig", "missing").exitCode()).isEqualTo(2);
+        assertThat(gm("test", "--kubeconfig", "named").err()).contains("none of these tests runs on Kubernetes");
+        assertThat(gm("test", "PodsIT", "--kubeconfig", "missing").exitCode()).isEqualTo(2);
 
         environment.put("KUBECONFIG", "/ours");
         assertThat(gm("test", "PodsIT").out()).contains("use the cluster of /ours");

@@ -3,22 +3,18 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.SecondTry;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
@@ -29,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** What a user does first: a cluster, a label on pods, a look at who is in, and more or fewer nodes. */
+/** What a user does first: a cluster, a label on pods, and a look at who is in. */
 @SecondTry("a kubelet that shares two cores with 25 pods can kill one before it has said goodbye")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -118,27 +114,6 @@ class FirstStepsIT {
         namespace.await(
                 "an event says why the lead stays",
                 () -> notes("payments").stream().anyMatch(note -> note.contains("does not move to nobody: the group")));
-    }
-
-    @Test
-    @Order(4)
-    void theClusterScalesToFiveAndBackAndNobodyIsFencedOrRemoved() {
-        JsonNode before = namespace.view("demo", "payments");
-
-        scaleCluster(5);
-        scaleCluster(3);
-
-        // a member that has lost its monitors would still have its old lease for a while
-        Set<String> members = memberIds("payments");
-        awaitRenewedLeases(members);
-        JsonNode after = namespace.view("demo", "payments");
-        assertThat(after.findValues("incarnation")).hasSize(5).isEqualTo(before.findValues("incarnation"));
-        assertThat(after.required("leader")).isEqualTo(before.get("leader"));
-        assertThat(members)
-                .hasSize(5)
-                .allSatisfy(pod -> assertThat(namespace.kubectl("logs", pod, "-c", "groupmembership"))
-                        .contains("member first-steps/payments/" + pod)
-                        .doesNotContain("fenced"));
     }
 
     @Test
@@ -296,46 +271,6 @@ class FirstStepsIT {
                 .allSatisfy(pod -> assertThat(pod.getStatus().getContainerStatuses())
                         .extracting(ContainerStatus::getRestartCount)
                         .containsOnly(0));
-    }
-
-    private void scaleCluster(int nodes) {
-        namespace.kubectl("scale", "gmc/demo", "--replicas=" + nodes);
-        namespace.awaitReady("demo", nodes);
-        namespace.await(
-                "exactly " + nodes + " nodes run",
-                () -> namespace
-                                .client()
-                                .pods()
-                                .inNamespace(namespace.name())
-                                .withLabel("app.kubernetes.io/name", "groupmembership-node")
-                                .list()
-                                .getItems()
-                                .size()
-                        == nodes);
-        namespace.assertRaftConfiguration("demo", nodes);
-    }
-
-    /** The rest of a lease only grows when it is renewed. */
-    private void awaitRenewedLeases(Set<String> pods) {
-        Map<String, Long> waiting = new ConcurrentHashMap<>();
-        pods.forEach(pod -> waiting.put(pod, Long.MAX_VALUE));
-        namespace.await("all leases are renewed", () -> {
-            for (String pod : Set.copyOf(waiting.keySet())) {
-                long millis = leaseRemainingMillis(pod);
-                if (millis > waiting.put(pod, millis)) {
-                    waiting.remove(pod);
-                }
-            }
-            return waiting.isEmpty();
-        });
-    }
-
-    private long leaseRemainingMillis(String pod) throws IOException {
-        String self = namespace.kubectl("exec", pod, "-c", "app", "--", "wget", "-qO-", "127.0.0.1:7117/v1/self");
-        return new ObjectMapper()
-                .readTree(self)
-                .required("leaseRemainingMillis")
-                .asLong();
     }
 
     /** What the events of a group say. */

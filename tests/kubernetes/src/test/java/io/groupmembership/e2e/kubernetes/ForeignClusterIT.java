@@ -21,7 +21,7 @@ import org.testcontainers.k3s.K3sContainer;
 
 /** The tests never contact the cluster of the user's shell. A listener takes its place, and counts connections. */
 @Tag("long")
-@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
+@Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class ForeignClusterIT {
     private final AtomicInteger connections = new AtomicInteger();
     private ServerSocket listener;

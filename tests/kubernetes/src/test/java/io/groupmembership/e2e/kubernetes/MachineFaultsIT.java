@@ -39,7 +39,7 @@ import org.testcontainers.k3s.K3sContainer;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
 @Tag("long")
-@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
+@Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class MachineFaultsIT {
     private static final String GROUP = "payments";
     private static final String FOLLOWING = GROUP + "-members";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(Started.class)
-@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
+@Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class MachinePoolSoak {
     private static final int PODS = 6;
     private static final String GROUP = "payments";

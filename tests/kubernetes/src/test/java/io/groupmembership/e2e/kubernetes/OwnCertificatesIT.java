@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose certificates somebody else makes, as cert-manager would: here it is {@code gm certs}, or openssl. */
 @Tag("long")
-@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
+@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba", "openssl"})
 class OwnCertificatesIT {
     @TempDir
     private Path directory = Path.of("");

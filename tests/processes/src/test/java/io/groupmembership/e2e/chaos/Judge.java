@@ -22,7 +22,7 @@ final class Judge {
      */
     record Verdict(boolean linearizable, String words) {}
 
-    /** Builds it; skips the test where there is no go. */
+    /** Builds it. */
     static Judge build() throws IOException, InterruptedException {
         return new Judge(output(0, Home.PATH.resolve("tests/judge/build").toString()));
     }

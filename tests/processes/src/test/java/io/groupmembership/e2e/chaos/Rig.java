@@ -63,7 +63,7 @@ final class Rig implements Nodes, Started.Part {
         this.clocks = clocks;
     }
 
-    /** Makes one with small heaps, and waits until it serves. Skips the test if this machine can't run it. */
+    /** Makes one with small heaps, and waits until it serves. */
     static Rig start(Path directory) throws IOException, InterruptedException {
         return start(directory, RigNode.small());
     }

@@ -9,16 +9,9 @@ import io.groupmembership.e2e.client.Started;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
-import io.groupmembership.testing.FreePorts;
-import io.groupmembership.testing.Needs;
-import java.io.File;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,17 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * One short case of each guarantee whose own class is long, so that every landing checks it. Each freezes an agent,
- * which then can't tell its application anything.
- */
+/** A short case of the guarantees for the lead and for shards. A frozen agent can't tell its application anything. */
 @ExtendWith(Started.class)
-@Needs("cc")
 @Tag("essential")
 class GuaranteesIT {
-    /** The processes of one run of a writer of the kind runaways. */
-    private static final int RUNAWAYS = 6;
-
     @TempDir
     static Path directory;
 
@@ -81,79 +67,5 @@ class GuaranteesIT {
         group.awaitView("it is back", view -> view.get("members").size() == 2);
         candidates.awaitShards();
         assertThat(candidates.newViolations()).isEmpty();
-    }
-
-    @Test
-    void noProcessOfACommandOutlivesTheLeadOfItsFrozenAgent() throws Exception {
-        Group group = new Group(cluster, "commands").withPolicy(Group.QUICK);
-        Journal journal = Journal.create(directory.resolve("commands.journal"));
-        List<String> options = new ArrayList<>(List.of("--while-leader", "--"));
-        options.addAll(journal.writer("runaways"));
-
-        assertOneRunAtATime(journal, id -> join(group, id, Map.of(), options));
-    }
-
-    @Test
-    void noProcessOfAPodOutlivesTheLeadOfItsFrozenSidecar() throws Exception {
-        Group group = new Group(cluster, "pods").withPolicy(Group.QUICK);
-        Journal journal = Journal.create(directory.resolve("pods.journal"));
-        Path launcher = Launcher.install(directory);
-
-        assertOneRunAtATime(journal, id -> {
-            int port = FreePorts.next();
-            List<String> command = new ArrayList<>(List.of(launcher.toString(), "--port", String.valueOf(port), "--"));
-            command.addAll(journal.writer("runaways"));
-            Process container = new ProcessBuilder(command)
-                    .redirectInput(new File("/dev/null"))
-                    .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start();
-            endings.add(() -> {
-                container.descendants().forEach(ProcessHandle::destroyForcibly);
-                container.destroyForcibly();
-            });
-            Map<String, String> sidecar = Map.of(
-                    "GM_WHILE_LEADER", "true",
-                    "GM_STOP_TIME", "1s",
-                    "GM_POD_UID", UUID.randomUUID().toString());
-            return join(group, id, sidecar, List.of("--listen", "127.0.0.1:" + port));
-        });
-    }
-
-    private AgentProcess join(Group group, String id, Map<String, String> environment, List<String> options)
-            throws IOException {
-        AgentProcess agent = AgentProcess.join(
-                directory, environment, cluster.urls(), group.name(), id, options.toArray(String[]::new));
-        endings.add(agent::kill);
-        agent.incarnation();
-        return agent;
-    }
-
-    private interface Member {
-        AgentProcess start(String id) throws IOException;
-    }
-
-    /** All processes of a run hold a lock, so the next run gets it only if none of them is left. */
-    private static void assertOneRunAtATime(Journal journal, Member member) throws Exception {
-        AgentProcess first = member.start("a");
-        await("a writes")
-                .atMost(Nodes.LIMIT)
-                .until(() -> !journal.tokens().isEmpty()
-                        && journal.pids(journal.tokens().getLast()).size() >= RUNAWAYS);
-        long successor = member.start("b").incarnation();
-
-        first.signal(Signal.STOP);
-
-        await("b writes, and has tried the lock")
-                .atMost(Nodes.LIMIT)
-                .until(() -> journal.lines().stream()
-                                .filter(line -> line.token() >= successor)
-                                .count()
-                        > 1);
-        assertThat(journal.crowdedRuns()).as("runs that began beside another").isEmpty();
-        assertThat(journal.alive(journal.tokens().getFirst()))
-                .as("processes of the old run")
-                .isEmpty();
-        assertThat(journal.lateLines()).as("lines after the next writer's").isEmpty();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The guide to maintenance works as it is written. */
 @Tag("long")
 @ExtendWith(Started.class)
-@Needs({"root", "ip", "cc"})
+@Needs({"root", "ip", "cc", "python"})
 class MaintenanceGuideIT {
     @Test
     void theWorkMovesOnlyWhenItIsToldTo(@TempDir Path directory) throws Exception {
