@@ -20,6 +20,7 @@ import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorStats;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
+import io.groupmembership.node.raft.replica.FormatLevelException;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -181,7 +182,11 @@ class DetectionOnThreeNodesTest {
                 new Command.PutPolicy(GROUP, new GroupPolicy(1_000, 3, 100, GroupPolicy.Seats.THREE)),
                 new Command.Join(GROUP, List.of(new Command.Joiner(agent, OptionalLong.empty()))),
                 new Command.Revoke(GROUP, "a", OptionalLong.empty()))) {
-            raft.submit(new Request(Optional.empty(), command)).join();
+            // these raise the format level, and a node that has just started counts as silent for half a second
+            await().atMost(TestCluster.PATIENCE)
+                    .ignoreExceptionsMatching(failure -> failure.getCause() instanceof FormatLevelException)
+                    .untilAsserted(() ->
+                            raft.submit(new Request(Optional.empty(), command)).join());
         }
         Command.Target target = target("a");
 
