@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code gm test}, {@code gm soak} and {@code gm simulate} select what to run, and report the result. */
 final class TestCommandTest extends FakeRepository {
-    private static final String ALL_PASS = "tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"";
+    private static final String ALL_PASS = "Tests run: 3, Failures: 0, Errors: 0, Skipped: 0";
 
     @BeforeEach
     void addAUnitTest() throws IOException {
@@ -21,8 +21,8 @@ final class TestCommandTest extends FakeRepository {
     }
 
     @Test
-    void theTestsThatRanAreCountedFromTheirReports() throws Exception {
-        program(bin.resolve("mvn"), maven("3.9.9", reports("tests=\"5\" errors=\"0\" skipped=\"1\" failures=\"0\"")));
+    void theTestsThatRanAreCounted() throws Exception {
+        program(bin.resolve("mvn"), maven("3.9.9", reports("Tests run: 5, Failures: 0, Errors: 0, Skipped: 1")));
         Run good = gm("test", "--fast", "cli");
         assertThat(good.exitCode()).isZero();
         assertThat(good.out().lines())
@@ -37,7 +37,7 @@ final class TestCommandTest extends FakeRepository {
     void testsThatFailOrDoNotRunAtAllAreAFailure() throws Exception {
         program(
                 bin.resolve("mvn"),
-                maven("3.9.9", reports("tests=\"5\" errors=\"1\" skipped=\"0\" failures=\"2\"") + "exit 1"));
+                maven("3.9.9", reports("Tests run: 5, Failures: 2, Errors: 1, Skipped: 0") + "exit 1"));
         Run failed = gm("test");
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.out().lines()).contains("2 passed, 3 failed, 0 skipped");
@@ -50,6 +50,21 @@ final class TestCommandTest extends FakeRepository {
         Run unknown = gm("test", "EmptyTest,NoSuchTest");
         assertThat(unknown.exitCode()).isEqualTo(1);
         assertThat(unknown.err()).contains("error: no test ran: is there a module or test class named NoSuchTest?");
+    }
+
+    /** Surefire writes these totals for a class whose failed test is in a nested class, and Maven exits with 0. */
+    @Test
+    void aFailureCountsEvenIfTheReportsTotalsLeaveItOut() throws Exception {
+        String report =
+                "echo '<testsuite tests=\"1\" failures=\"0\">' >cli/target/surefire-reports/TEST-io.UnitTest.xml";
+        program(
+                bin.resolve("mvn"),
+                maven("3.9.9", reports("Tests run: 2, Failures: 1, Errors: 0, Skipped: 0") + report));
+
+        Run run = gm("test");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.out().lines()).contains("1 passed, 1 failed, 0 skipped");
     }
 
     private void testClass(String module, String name, String source) throws IOException {
@@ -237,15 +252,17 @@ final class TestCommandTest extends FakeRepository {
     @Test
     void anUnknownOptionOfTestIsWrongUsage() throws Exception {
         assertThat(gm("test", "--quick").exitCode()).isEqualTo(2);
+        assertThat(gm("test", "--rest", "--fast").exitCode()).isEqualTo(2);
     }
 
-    /** Writes these counts, and an empty report for each class. It sleeps because files have coarse timestamps. */
+    /** Prints this summary, and writes an empty report for each class. It sleeps because files have coarse timestamps. */
     private static String reports(String counts) {
         return """
                 sleep 0.03
                 mkdir -p cli/target/surefire-reports
                 printf 'io.groupmembership.cli.SlowTest\\t2000\\t1000\\n' >cli/target/class-times
-                echo '<testsuite name="x" %s>' >cli/target/surefire-reports/TEST-x.xml
+                echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in io.UnitTest'
+                echo '[INFO] %s'
                 for class in $(grep -o 'io/[A-Za-z]*' <<<"$*"); do
                   touch cli/target/surefire-reports/TEST-io.${class#io/}.xml
                 done
