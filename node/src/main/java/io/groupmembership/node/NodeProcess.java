@@ -15,6 +15,7 @@ import io.groupmembership.node.monitor.ProbeNetworks;
 import io.groupmembership.node.plans.LeadLoop;
 import io.groupmembership.node.plans.PlanLoop;
 import io.groupmembership.node.plans.ShardLoop;
+import io.groupmembership.node.plans.Successors;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.node.tls.NodeTls;
@@ -56,6 +57,7 @@ public class NodeProcess {
     private final ProbeNetworks networks;
     private final Pods pods;
     private final MissedHeartbeats missed;
+    private final Successors successors;
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderDuty;
     private @Nullable PeerMessenger talk;
@@ -71,13 +73,15 @@ public class NodeProcess {
             NodeSettings settings,
             ProbeNetworks networks,
             Pods pods,
-            MissedHeartbeats missed) {
+            MissedHeartbeats missed,
+            Successors successors) {
+        this.successors = successors;
         this.networks = networks;
         this.pods = pods;
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
-        this.plans = List.of(new ShardLoop(raft), new LeadLoop(raft));
+        this.plans = List.of(new ShardLoop(raft, missed), new LeadLoop(raft, missed, successors));
         this.timing = timing;
         this.keys = keys;
         this.tls = tls;
@@ -102,7 +106,7 @@ public class NodeProcess {
         String nodeId = identity.self().nodeId();
         LeaderLoop leading = new LeaderLoop(raft, self(), timing, CLOCK::nanos);
         long bootId = ThisMachine.named(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
-        PeerMessenger talking = new PeerMessenger(nodeId, bootId, timing, raft, leading, missed);
+        PeerMessenger talking = new PeerMessenger(nodeId, bootId, timing, raft, leading, missed, successors);
         leaderDuty = leading;
         talk = talking;
         raft.onMessage(talking::hear);

@@ -53,6 +53,7 @@ public final class LeadCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ApiPath.checkMember(member);
         NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        // nodes of 0.3.0 don't probe the member themselves
         if (named.silent().stream().anyMatch(silent -> named.isAbout(silent, member))) {
             throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead does not move");
         }

@@ -4,15 +4,18 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
+import io.groupmembership.membership.availability.ReportedMembers;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorListener;
+import io.groupmembership.node.plans.Successors;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.progress.Part;
 import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.protocol.heartbeat.Availability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,15 +38,13 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private static final int WAITING = 4_096;
     private static final int ITEMS = 1_000;
 
-    /** Asks for probes whose results stay here. No node has this id. */
-    private static final String THIS_NODE = ".";
-
     private final String nodeId;
     private final long bootId;
     private final Duration tick;
     private final RaftNode raft;
     private final LeaderLoop leaderDuty;
     private final MissedHeartbeats missed;
+    private final Successors successors;
     private final ThreadPoolExecutor sender;
     private volatile @Nullable FailureDetector detector;
 
@@ -54,7 +55,9 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             ClusterTiming timing,
             RaftNode raft,
             LeaderLoop leaderDuty,
-            MissedHeartbeats missed) {
+            MissedHeartbeats missed,
+            Successors successors) {
+        this.successors = successors;
         this.missed = missed;
         this.nodeId = nodeId;
         this.bootId = bootId;
@@ -73,7 +76,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     public void setDetector(FailureDetector failureDetector) {
         detector = failureDetector;
-        missed.probeWith(member -> failureDetector.probe(member, THIS_NODE));
+        missed.probeWith(member -> failureDetector.probe(member, FailureDetector.THIS_NODE));
     }
 
     // ---- findings of this node
@@ -119,10 +122,32 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     @Override
     public void ask(List<PeerMessage.Question> questions) {
         inParts(questions, part -> {
-            PeerMessage.Questions asked = new PeerMessage.Questions(nodeId, part);
-            note(asked);
-            raft.tellOthers(asked);
+            askOthers(part);
+            successors.run(succession -> succession.silent(part));
         });
+    }
+
+    private void askOthers(List<PeerMessage.Question> questions) {
+        PeerMessage.Questions asked = new PeerMessage.Questions(nodeId, questions);
+        note(asked);
+        raft.tellOthers(asked);
+    }
+
+    @Override
+    public void disconnected(Map<PeerMessage.Question, Availability> members) {
+        FailureDetector here = detector;
+        if (here != null) {
+            successors.run(succession -> inParts(succession.disconnected(members, here::replaceable), part -> {
+                askOthers(part);
+                part.forEach(
+                        one -> missed.found(one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
+            }));
+        }
+    }
+
+    @Override
+    public void probed(Map<Long, Availability> answers) {
+        sender.execute(() -> answers.forEach(missed::found));
     }
 
     @Override
@@ -131,10 +156,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             leaderDuty.found(findings);
             return;
         }
-        if (asker.equals(THIS_NODE)) {
-            sender.execute(() -> missed.found(findings));
-            return;
-        }
+
         inParts(findings, part -> raft.tell(asker, new PeerMessage.Findings(nodeId, part)));
     }
 
@@ -192,6 +214,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
                 .flatMap(question -> state
                         .member(question.group(), question.memberId())
                         .filter(member -> member.incarnation() == question.incarnation())
+                        .filter(member -> ReportedMembers.seatsOf(nodeId, member, state) == 0)
                         .map(member -> new MonitoredMember(question.group(), member, state.policy(question.group()), 0))
                         .stream())
                 .toList());

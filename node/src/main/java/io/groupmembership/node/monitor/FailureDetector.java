@@ -17,6 +17,9 @@ import java.util.Set;
  * in order. Members are identified by their incarnation, which is unique in a cluster.
  */
 public interface FailureDetector extends AutoCloseable {
+
+    /** The asker of probes whose results stay here. No node has this id. */
+    String THIS_NODE = ".";
     /**
      * Monitors this member. A newer epoch starts over, and an older one is ignored. In the same epoch the policy and
      * the revocation may change.
@@ -50,6 +53,9 @@ public interface FailureDetector extends AutoCloseable {
 
     /** Another node's answer to such a question from this node. Dropped if there are too many at once. */
     void probed(String by, List<PeerMessage.Finding> findings);
+
+    /** This stalled member holds work that another one could do. Dropped if there are too many at once. */
+    void replaceable(long incarnation);
 
     /** The detector's metrics, as of the last pass of its loop. */
     MonitorStats stats();

@@ -104,6 +104,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private final PendingChanges pending = new PendingChanges();
     private final Queue<Asked> asked = new ArrayBlockingQueue<>(MAX_ASKED);
     private final Queue<Found> found = new ArrayBlockingQueue<>(MAX_ASKED);
+    private final Queue<Long> replaceable = new ArrayBlockingQueue<>(ASKED_PER_PASS);
     private final UdpSocket udp;
     private final TcpConnections lines;
     private final Selector selector;
@@ -270,6 +271,11 @@ public final class HeartbeatDetector implements FailureDetector {
         wake();
     }
 
+    @Override
+    public void replaceable(long incarnation) {
+        boolean _ = replaceable.offer(incarnation);
+    }
+
     /** Ends the loop's sleep, unless that lasts only until the end of a tick. */
     void wake() {
         if (sleepsLong) {
@@ -391,6 +397,9 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     private boolean hearOthers(long nowNanos) {
+        for (Long member = replaceable.poll(); member != null; member = replaceable.poll()) {
+            heartbeats.monitor().replaceable(member, nowNanos);
+        }
         for (int done = 0; done < ASKED_PER_PASS; done++) {
             Asked question = asked.poll();
             Found finding = found.poll();
@@ -417,6 +426,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private void tell(long nowNanos) {
         try {
             heartbeats.tellOfSeats(listener);
+            probing.tellOfAvailability(listener);
             boolean beats = beating && nowNanos - nextBeatNanos >= 0;
             if (beats || timers.areFew() || nowNanos - toldNanos >= TELL_NANOS) {
                 toldNanos = nowNanos;

@@ -10,11 +10,14 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +40,7 @@ final class Heartbeats implements MonitorActions {
     private List<Command.Assignment> assignments = new ArrayList<>();
     private List<Command.SeatMove> seatMoves = new ArrayList<>();
     private List<PeerMessage.Question> questions = new ArrayList<>();
+    private final Map<PeerMessage.Question, Availability> disconnected = new HashMap<>();
     private boolean unread;
     private int carriedByTcp;
 
@@ -152,8 +156,12 @@ final class Heartbeats implements MonitorActions {
 
     @Override
     public void askPeers(MemberMonitor watch) {
-        MonitoredMember member = watch.member();
-        questions.add(new PeerMessage.Question(member.group(), member.memberId(), member.incarnation(), watch.epoch()));
+        questions.add(NodeMonitor.question(watch));
+    }
+
+    @Override
+    public void disconnected(MemberMonitor watch, Availability availability) {
+        disconnected.put(NodeMonitor.question(watch), availability);
     }
 
     @Override
@@ -217,6 +225,10 @@ final class Heartbeats implements MonitorActions {
             List<Command.SeatMove> told = seatMoves;
             seatMoves = new ArrayList<>();
             listener.moveSeats(told);
+        }
+        if (!disconnected.isEmpty()) {
+            listener.disconnected(Map.copyOf(disconnected));
+            disconnected.clear();
         }
         if (!questions.isEmpty()) {
             List<PeerMessage.Question> told = questions;

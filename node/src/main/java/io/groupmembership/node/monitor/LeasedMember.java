@@ -195,6 +195,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         }
         boolean byTcpBefore = isCarriedByTcp();
         long sentNanos = ack.memberSentNanos();
+        heartbeats.monitor().heard(this, ack.availability(), ack.epoch(), ack.sequence(), wire.nowNanos());
         long leaseNanos =
                 heartbeats.monitor().acked(this, ack.epoch(), ack.sequence(), ack.answeredSequence(), wire.nowNanos());
         if (leaseNanos == NodeMonitor.STRAY) {

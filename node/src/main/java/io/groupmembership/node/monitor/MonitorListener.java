@@ -3,6 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,12 @@ public interface MonitorListener {
 
     /** These members miss their heartbeats: can other nodes reach them? */
     void ask(List<PeerMessage.Question> questions);
+
+    /** These members answer, but their agents can't use the API. Repeated in each round. */
+    default void disconnected(Map<PeerMessage.Question, Availability> members) {}
+
+    /** By incarnation, the results of this node's own probes, and of others that have found a member disconnected. */
+    default void probed(Map<Long, Availability> answers) {}
 
     /** This node's answers to another node's questions. */
     void answer(String asker, List<PeerMessage.Finding> findings);

@@ -5,6 +5,7 @@ import io.groupmembership.membership.detection.PeerProbe;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.Timers.Timed;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
@@ -17,12 +18,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Probes members on behalf of the nodes that monitor them, at most {@value #MOST} at a time. Further questions get no
+ * Probes members for this node, or for those that monitor them, at most {@value #MOST} at a time. Further questions get no
  * answer, so the other node repeats them. The first probe goes over UDP; if there is no answer, it is repeated over
  * both UDP and TCP. Used only on the event loop.
  */
 final class Probing {
     private static final int MOST = 100_000;
+
+    /** A probe for this node does not replace one for the monitor, which waits for its result. */
+    private record Key(long incarnation, boolean isOwn) {
+        Key(MonitoredMember member, String asker) {
+            this(member.incarnation(), asker.equals(FailureDetector.THIS_NODE));
+        }
+    }
 
     private final class Probed extends Timed implements TcpConnection.Owner, Connection.Owner {
         private final MonitoredMember member;
@@ -56,7 +64,7 @@ final class Probing {
                     if (connection.waiting) {
                         end(this); // there was no attempt, so there is no finding
                     } else {
-                        found(this, false);
+                        found(this, Availability.SILENT);
                     }
                     return NEVER;
                 }
@@ -83,8 +91,12 @@ final class Probing {
 
         @Override
         public void reached() {
+            reached(Availability.AVAILABLE);
+        }
+
+        private void reached(Availability availability) {
             if (probe.answered()) {
-                found(this, true);
+                found(this, availability);
             }
         }
 
@@ -127,14 +139,15 @@ final class Probing {
             if (wire.authentic(answer, memberHash, keys) == null) {
                 return false;
             }
-            reached();
+            reached(answer.availability());
             return true;
         }
     }
 
     private final Wire wire;
     private final Timers timers;
-    private final Map<Long, Probed> byIncarnation = new HashMap<>();
+    private final Map<Key, Probed> byIncarnation = new HashMap<>();
+    private final Map<Long, Availability> answers = new HashMap<>();
     private Map<String, List<PeerMessage.Finding>> findings = new LinkedHashMap<>();
 
     Probing(Wire wire, Timers timers) {
@@ -143,19 +156,19 @@ final class Probing {
     }
 
     void begin(MonitoredMember member, String asker, long nowNanos) {
-        Probed before = byIncarnation.get(member.incarnation());
+        Probed before = byIncarnation.get(new Key(member, asker));
         if (before != null) {
             end(before);
         } else if (byIncarnation.size() >= MOST) {
             return;
         }
         Probed probed = new Probed(member, asker, nowNanos);
-        byIncarnation.put(member.incarnation(), probed);
+        byIncarnation.put(new Key(member, asker), probed);
         timers.set(probed, probed.probe.dueNanos());
     }
 
     private void end(Probed probed) {
-        byIncarnation.remove(probed.member.incarnation());
+        byIncarnation.remove(new Key(probed.member, probed.asker));
         timers.cancel(probed);
         probed.line.close();
         wire.connections().close(probed.connection);
@@ -164,18 +177,40 @@ final class Probing {
 
     /** Handles a well-formed answer over UDP. */
     void answered(Datagram answer) {
-        Probed probed = byIncarnation.get(answer.incarnation());
-        if (probed == null) {
+        Probed own = byIncarnation.get(new Key(answer.incarnation(), true));
+        Probed forMonitor = byIncarnation.get(new Key(answer.incarnation(), false));
+        if (own == null && forMonitor == null) {
             wire.meter().strayAcks++;
-        } else {
-            boolean _ = probed.answered(answer);
+        }
+        if (own != null) {
+            boolean _ = own.answered(answer);
+        }
+        if (forMonitor != null) {
+            boolean _ = forMonitor.answered(answer);
         }
     }
 
-    private void found(Probed probed, boolean reached) {
-        findings.computeIfAbsent(probed.asker, asker -> new ArrayList<>())
-                .add(new PeerMessage.Finding(probed.member.incarnation(), probed.member.assignmentEpoch(), reached));
+    private void found(Probed probed, Availability availability) {
+        boolean isOwn = probed.asker.equals(FailureDetector.THIS_NODE);
+        if (isOwn || availability.isDisconnected()) {
+            answers.put(probed.member.incarnation(), availability);
+        }
+        if (!isOwn) {
+            findings.computeIfAbsent(probed.asker, asker -> new ArrayList<>())
+                    .add(new PeerMessage.Finding(
+                            probed.member.incarnation(),
+                            probed.member.assignmentEpoch(),
+                            availability != Availability.SILENT));
+        }
         end(probed);
+    }
+
+    /** Reports the answers that stay on this node. A handover may be waiting for them. */
+    void tellOfAvailability(MonitorListener listener) {
+        if (!answers.isEmpty()) {
+            listener.probed(Map.copyOf(answers));
+            answers.clear();
+        }
     }
 
     /** Reports the findings, and clears them. */

@@ -8,9 +8,12 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.availability.Succession;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +21,21 @@ import java.util.stream.Stream;
 
 /** Follows the priorities of members. A group without any has no planner. */
 public final class LeadLoop extends PlanLoop<LeadPlanner> {
-    public LeadLoop(RaftNode raft) {
-        super(raft, "lead-planner");
+    private final Successors successors;
+
+    public LeadLoop(RaftNode raft, MissedHeartbeats missed, Successors successors) {
+        super(raft, missed, "lead-planner");
+        this.successors = successors;
     }
 
     @Override
     public void viewChanged(ViewChange change) {
+        // a handover must not wait for the answer of a member that has left meanwhile
+        change.left().forEach(left -> missed.found(left.member().incarnation(), Availability.SILENT));
+        List<Command> newTokens = Succession.newTokens(change);
+        if (!newTokens.isEmpty() && isLeading()) {
+            successors.run(_ -> newTokens.forEach(command -> successors.propose(command, () -> {})));
+        }
         if (planners.containsKey(change.group())
                 || Stream.concat(change.joined().stream(), change.amended().stream())
                         .anyMatch(member -> member.priority() != 0)) {
@@ -57,7 +69,7 @@ public final class LeadLoop extends PlanLoop<LeadPlanner> {
     @Override
     Optional<CompletableFuture<Result>> plan(GroupKey group, long leadingTerm) {
         // before the view is read, so that no later change is missed
-        LeadPlanner planner = planners.computeIfAbsent(group, _ -> new LeadPlanner());
+        LeadPlanner planner = planners.computeIfAbsent(group, _ -> new LeadPlanner(newHeirCheck(group)));
         Optional<GroupView> view = raft.read(state -> state.view(group));
         Optional<Command.MoveLead> move = view.flatMap(one -> planner.plan(one, System.nanoTime()));
         if (view.isEmpty() || planner.isIdle()) {

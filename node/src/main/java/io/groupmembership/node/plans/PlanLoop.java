@@ -2,16 +2,21 @@ package io.groupmembership.node.plans;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.Prober;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftRole;
 import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.node.recent.MissedHeartbeats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -33,11 +38,17 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
 
     private final Set<GroupKey> changed = ConcurrentHashMap.newKeySet();
     private final Set<GroupKey> proposing = ConcurrentHashMap.newKeySet();
+
+    /** The answers to probes, at most one for each member that a planner has asked about. */
+    private final Queue<Runnable> answers = new ConcurrentLinkedQueue<>();
+
+    final MissedHeartbeats missed;
     private final Semaphore news = new Semaphore(0);
     private final Thread thread;
-    private long term = NO_TERM;
+    private volatile long term = NO_TERM;
 
-    PlanLoop(RaftNode raft, String name) {
+    PlanLoop(RaftNode raft, MissedHeartbeats missed, String name) {
+        this.missed = missed;
         this.raft = raft;
         thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
@@ -53,6 +64,21 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
     public final void start() {
         raft.addListener(this);
         thread.start();
+    }
+
+    final boolean isLeading() {
+        return term != NO_TERM;
+    }
+
+    final HeirCheck newHeirCheck(GroupKey group) {
+        Prober prober = missed.prober(answer -> {
+            answers.add(() -> {
+                answer.run();
+                changed.add(group);
+            });
+            news.release();
+        });
+        return new HeirCheck(group, prober, () -> raft.read(state -> state.policy(group)));
     }
 
     final void changed(GroupKey group) {
@@ -87,6 +113,9 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
     }
 
     private void turn() {
+        for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
+            answer.run();
+        }
         RaftRole role = raft.standing();
         long leadingTerm = role.leads() && role.ready() && raft.servesClients() ? role.term() : NO_TERM;
         if (leadingTerm != term || leadingTerm == NO_TERM) {

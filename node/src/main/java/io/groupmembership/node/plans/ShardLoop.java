@@ -7,6 +7,7 @@ import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.recent.MissedHeartbeats;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Moves shards. */
 public final class ShardLoop extends PlanLoop<ShardPlanner> {
-    public ShardLoop(RaftNode raft) {
-        super(raft, "shard-planner");
+    public ShardLoop(RaftNode raft, MissedHeartbeats missed) {
+        super(raft, missed, "shard-planner");
     }
 
     @Override
@@ -39,8 +40,8 @@ public final class ShardLoop extends PlanLoop<ShardPlanner> {
         if (shards.isEmpty()) {
             planners.remove(group);
         }
-        return shards.map(map ->
-                        planners.computeIfAbsent(group, _ -> new ShardPlanner()).plan(map, System.nanoTime()))
+        return shards.map(map -> planners.computeIfAbsent(group, _ -> new ShardPlanner(newHeirCheck(group)))
+                        .plan(map, System.nanoTime()))
                 .filter(moves -> !moves.isEmpty())
                 .map(moves -> raft.submitInTerm(leadingTerm, new Command.MoveShards(group, moves)));
     }

@@ -18,6 +18,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorStats;
+import io.groupmembership.node.plans.Successors;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.node.raft.replica.FormatLevelException;
@@ -295,7 +296,9 @@ class DetectionOnThreeNodesTest {
             leaderDuty = new LeaderLoop(raft, self, TIMING, System::nanoTime);
             // numbers of another range on each node
             nonces.set(Integer.toUnsignedLong(nodeId.hashCode()) << 20);
-            talk = new PeerMessenger(nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, new MissedHeartbeats());
+            MissedHeartbeats missed = new MissedHeartbeats();
+            talk = new PeerMessenger(
+                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new Successors(raft, missed));
             talk.setDetector(detector);
         }
 
@@ -387,6 +390,9 @@ class DetectionOnThreeNodesTest {
         public void probed(String by, List<PeerMessage.Finding> found) {
             findings.addAll(found);
         }
+
+        @Override
+        public void replaceable(long incarnation) {}
 
         @Override
         public MonitorStats stats() {

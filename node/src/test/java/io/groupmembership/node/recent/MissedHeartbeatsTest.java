@@ -9,6 +9,7 @@ import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
+import io.groupmembership.membership.availability.ReportedMembers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -78,7 +79,7 @@ class MissedHeartbeatsTest {
 
     private List<String> missing(long second) {
         return missed.now(state, TimeUnit.SECONDS.toNanos(second)).stream()
-                .sorted(MissedHeartbeats.Missing.ORDER)
+                .sorted(ReportedMembers.Report.ORDER)
                 .map(one -> one.member().memberId() + " missed " + one.rounds() + " of " + one.monitor())
                 .toList();
     }

@@ -135,7 +135,12 @@ public final class MemberAnswers implements Heartbeats {
         return switch (received.type()) {
             case PING -> acknowledge(agent, received, answer, key, from);
             case PROBE ->
-                answer(received, answer, key, heartbeat.seat(received.seat()).probed(received.incarnation()));
+                answer(
+                        agent,
+                        received,
+                        answer,
+                        key,
+                        heartbeat.seat(received.seat()).probed(received.incarnation()));
             case CONFIRMATION ->
                 confirm(agent, received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
             case ACK, PROBE_ANSWER -> Fate.STRANGE;
@@ -148,7 +153,7 @@ public final class MemberAnswers implements Heartbeats {
         long number = heartbeat
                 .seat(ping.seat())
                 .pinged(ping.incarnation(), ping.epoch(), ping.sequence(), repeatAfterNanos, nowNanos);
-        Fate fate = answer(ping, answer, key, number);
+        Fate fate = answer(agent, ping, answer, key, number);
         if (fate == Fate.ANSWERED) {
             LastAck last = lastAcks.get(ping.seat());
             last.datagram.beAgain(answer, number, nowNanos);
@@ -176,16 +181,18 @@ public final class MemberAnswers implements Heartbeats {
 
     /** If an ack must be repeated, writes it to {@code ack}, sealed, and returns its path; otherwise returns null. */
     @Nullable ReturnPath repeat(Datagram ack) {
-        return board.apply(_ -> Optional.ofNullable(repeatIfDue(ack))).orElse(null);
+        return board.apply(agent -> Optional.ofNullable(repeatIfDue(agent, ack)))
+                .orElse(null);
     }
 
-    private @Nullable ReturnPath repeatIfDue(Datagram ack) {
+    private @Nullable ReturnPath repeatIfDue(AgentState agent, Datagram ack) {
         for (int seat = 0; seat < lastAcks.size(); seat++) {
             LastAck last = lastAcks.get(seat);
             HeartbeatKey key = keys.find(last.datagram.keyId());
             long number = heartbeat.seat(seat).repeated(clock.nanos());
             if (number != MemberHeartbeat.NONE && key != null) {
                 ack.beAgain(last.datagram, number, clock.nanos());
+                ack.setAvailability(agent.availability().now());
                 seal.seal(ack, key);
                 return last.path;
             }
@@ -193,11 +200,12 @@ public final class MemberAnswers implements Heartbeats {
         return null;
     }
 
-    private Fate answer(Datagram received, Datagram answer, HeartbeatKey key, long number) {
+    private Fate answer(AgentState agent, Datagram received, Datagram answer, HeartbeatKey key, long number) {
         if (number == MemberHeartbeat.NONE) {
             return Fate.STALE;
         }
         answer.beAnswerTo(received, number, clock.nanos());
+        answer.setAvailability(agent.availability().now());
         seal.seal(answer, key);
         return Fate.ANSWERED;
     }

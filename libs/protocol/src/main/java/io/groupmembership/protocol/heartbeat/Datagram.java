@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
  *  16     8   incarnation
  *  24     4   assignment epoch
  *  28     4   milliseconds. Confirmation: the lease granted; ping: the time after which an unconfirmed ack is repeated,
- *             0 for never; else 0
+ *             0 for never. Ack, answer to a probe: the {@link Availability}, which older nodes ignore. Probe: 0
  *  32     8   sequence. Ping, confirmation: one counter for both, kept by the monitor for each watch. Probe: chosen by
  *             the node that probes. Ack, answer to a probe: one counter for the member's whole process
  *  40     8   ack, answer to a probe: when the member sent it, in nanoseconds of its CLOCK_BOOTTIME; confirmation: what
@@ -108,6 +108,16 @@ public final class Datagram {
     /** Confirmation: the lease that it grants. Ping: the time after which its ack must be repeated. Not negative. */
     public long millis() {
         return Integer.toUnsignedLong(buffer.getInt(28));
+    }
+
+    /** Only an ack or an answer to a probe has this field. */
+    public Availability availability() {
+        return Availability.ofCode(millis());
+    }
+
+    /** Call this after the {@code be...} method of an answer, which writes {@link Availability#AVAILABLE}. */
+    public void setAvailability(Availability availability) {
+        buffer.putInt(28, availability.ordinal());
     }
 
     public long sequence() {

@@ -239,6 +239,11 @@ public class Ownership {
         return nanos;
     }
 
+    /** Whether the reader has a shard, or may still work on one. */
+    public boolean isInUse(long nowNanos) {
+        return isHeld(nowNanos) || !active.isEmpty();
+    }
+
     /** The membership ends: retires all grants, and takes no more. */
     public void end() {
         ended = true;

@@ -4,10 +4,12 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Drift;
 import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One seat of a member in one assignment epoch, as its monitor sees it.
@@ -68,6 +70,7 @@ public class MemberMonitor {
     private boolean revoked;
     private boolean suspected;
     private boolean retracted;
+    private @Nullable Disconnection disconnection;
 
     /** @param firstNanos the start of the first round */
     public MemberMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
@@ -175,6 +178,10 @@ public class MemberMonitor {
      */
     int turn(long nowNanos, boolean unread) {
         int wanted = rounds.turn(nowNanos, unread);
+        if ((wanted & ROUND_MISSED) != 0 && !ignoresAcks(nowNanos)) {
+            // after an outage of the network, the agent needs time to reconnect
+            disconnection = null;
+        }
         if (isOver(nowNanos)) {
             wanted |= LEASE_OVER;
         }
@@ -184,6 +191,7 @@ public class MemberMonitor {
 
     /** Called while this node may not ping; see {@link PingRounds#idle}. */
     void idle(long nowNanos) {
+        disconnection = null;
         if (nowNanos - dueNanos >= 0) {
             rounds.idle(nowNanos);
             dueNanos = rounds.stepNanos();
@@ -265,9 +273,44 @@ public class MemberMonitor {
 
     // ---- acks
 
-    /** Accepts an authentic ack; false if it is of another epoch, not newer than an earlier one, or too slow. */
+    /** Takes what an authentic ack says about the member. Returns whether to report that it is disconnected. */
+    boolean heard(Availability availability, int ackEpoch, long newAckSequence, long nowNanos) {
+        if (isStale(ackEpoch, newAckSequence)) {
+            return false;
+        }
+        if (!availability.isDisconnected()) {
+            disconnection = null;
+            return false;
+        }
+        if (disconnection == null) {
+            disconnection = new Disconnection(nowNanos);
+        }
+        return disconnection.heard(availability, reportPeriodNanos(), nowNanos);
+    }
+
+    /** The time between two questions to the other nodes about this member. */
+    long reportPeriodNanos() {
+        return Math.max(intervalNanos(), REPEAT_NANOS);
+    }
+
+    void replaceable(long nowNanos) {
+        if (disconnection != null) {
+            disconnection.replaceable(reportPeriodNanos(), nowNanos);
+        }
+    }
+
+    /** Whether the member is losing its lease because it is stalled: see {@link Disconnection}. */
+    boolean ignoresAcks(long nowNanos) {
+        return disconnection != null && disconnection.ignoresAcks(nowNanos);
+    }
+
+    private boolean isStale(int ackEpoch, long newAckSequence) {
+        return ackEpoch != epoch() || newAckSequence <= ackSequence;
+    }
+
+    /** Accepts an authentic ack; false if it is of another epoch, not newer than an earlier one, too slow, or ignored. */
     boolean acked(int ackEpoch, long newAckSequence, long pingSequence, long nowNanos) {
-        if (ackEpoch != epoch() || newAckSequence <= ackSequence) {
+        if (isStale(ackEpoch, newAckSequence) || ignoresAcks(nowNanos)) {
             return false;
         }
         slowNanos = slowNanos(pingSequence, nowNanos);

@@ -2,6 +2,7 @@ package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.GrantedLease;
 
 /** The actions of a monitor. Each returns at once; lost ones are requested again. */
@@ -23,6 +24,9 @@ public interface MonitorActions {
 
     /** The member has missed a round. */
     default void missed(MemberMonitor watch) {}
+
+    /** The member's agent can't use the nodes' API. Answer with {@link NodeMonitor#replaceable} if that applies. */
+    default void disconnected(MemberMonitor watch, Availability availability) {}
 
     /** Tell the leader what one of three seats knows. */
     void report(MemberMonitor watch, PeerMessage.SeatState state);

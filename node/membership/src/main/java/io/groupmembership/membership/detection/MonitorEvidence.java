@@ -31,6 +31,11 @@ record MonitorEvidence(String nodeId, int monitored, int silent) {
         List<Probe> probes = new ArrayList<>();
         if (watch.isRevoked() && (watch.reason() != LeaveReason.CRASHED || watch.missed() == 0)) {
             probes.add(new Probe(nodeId, "lease", "waited for the revoked lease to expire"));
+        } else if (watch.ignoresAcks(nowNanos)) {
+            probes.add(new Probe(
+                    nodeId,
+                    watch.member().mode().word(),
+                    "answers, but can't work: its agent can't use the nodes' API"));
         } else if (watch.slowNanos() > 0) {
             String result = "answers take " + millis(watch.slowNanos()) + " ms, too long for the lease";
             probes.add(new Probe(nodeId, watch.member().mode().word(), result));

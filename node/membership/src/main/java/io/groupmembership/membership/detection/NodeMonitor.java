@@ -6,6 +6,8 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.NodeLease;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A suspicion is a promise to stop confirming. It is repeated until its outcome is applied, and can only be
  *       withdrawn by committing a new epoch.
  *   <li>A member on this node's machine goes to another node: see {@link SharedMachine}.
+ *   <li>A member that answers, but can't do its work, may lose its lease: see {@link Disconnection}.
  * </ul>
  *
  * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} and
@@ -313,7 +316,7 @@ public class NodeMonitor {
         }
         if (watch.isOneOfThree()) {
             seats.turned(watch, wanted, nowNanos).ifPresent(state -> actions.report(watch, state));
-            spares.turned(watch, wanted, actions);
+            spares.turned(watch, wanted, actions, nowNanos);
         } else {
             decide(watch, wanted, nowNanos);
         }
@@ -321,7 +324,7 @@ public class NodeMonitor {
 
     private void decide(MemberMonitor watch, int wanted, long nowNanos) {
         boolean over = (wanted & MemberMonitor.LEASE_OVER) != 0;
-        if (watch.isRevoked()) {
+        if (watch.isRevoked() || watch.ignoresAcks(nowNanos)) {
             if (over) {
                 suspect(watch, nowNanos);
             }
@@ -350,6 +353,23 @@ public class NodeMonitor {
     private void suspect(MemberMonitor watch, long nowNanos) {
         watch.suspect(nowNanos);
         actions.suspect(watch, watch.reason());
+    }
+
+    /** Call this before {@link #acked}, with what the ack says about its member. */
+    public void heard(MemberMonitor watch, Availability availability, int epoch, long ackSequence, long nowNanos) {
+        if (watch.heard(availability, epoch, ackSequence, nowNanos)) {
+            actions.disconnected(watch, availability);
+        }
+    }
+
+    /** This stalled member holds work that another one could do. */
+    public void replaceable(long incarnation, long nowNanos) {
+        for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
+            MemberMonitor watch = find(incarnation, seat);
+            if (watch != null) {
+                watch.replaceable(nowNanos);
+            }
+        }
     }
 
     /**
@@ -400,6 +420,12 @@ public class NodeMonitor {
         MonitoredMember member = watch.member();
         return new Command.Target(
                 member.group(), member.memberId(), member.incarnation(), watch.epoch(), watch.reason(), evidence);
+    }
+
+    /** What the other nodes are asked about a member. */
+    public static PeerMessage.Question question(MemberMonitor watch) {
+        MonitoredMember member = watch.member();
+        return new PeerMessage.Question(member.group(), member.memberId(), member.incarnation(), watch.epoch());
     }
 
     /** The request to give one of three seats to another node. */

@@ -4,6 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.availability.HeirCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,7 +13,8 @@ import java.util.OptionalLong;
  * Follows the priorities in one group, on the Raft leader.
  *
  * <ol>
- *   <li>The standby with the highest priority is kept next in line. Among equals, the line stays as it is.
+ *   <li>The standby with the highest priority is kept next in line, unless {@link HeirCheck} finds it unavailable. Among
+ *       equals, the line stays as it is.
  *   <li>If the policy preempts, that standby gets the lead once it has outranked the same leader for 30 s.
  *   <li>Each such move doubles the wait, up to 16 minutes, so that a member that fails as leader does not interrupt the
  *       others all the time. After an hour without one, it is 30 s again.
@@ -32,6 +34,7 @@ public class LeadPlanner {
     /** By orders, because a member gets a new one each time that it could not lead. */
     private record Contest(long token, long order) {}
 
+    private final HeirCheck heirs;
     private final FailingLeaders leaders = new FailingLeaders();
     private Optional<Contest> contest = Optional.empty();
     private long contestEndsNanos;
@@ -39,7 +42,13 @@ public class LeadPlanner {
     private long preemptedNanos;
     private int doublings;
     private boolean hasPriorities;
+    private boolean awaitsAnswer;
+    private OptionalLong recheckNanos = OptionalLong.empty();
     private OptionalLong pauseEndsNanos = OptionalLong.empty();
+
+    public LeadPlanner(HeirCheck heirs) {
+        this.heirs = heirs;
+    }
 
     /** Call this after each change, and when it {@link #isDue}. */
     public Optional<Command.MoveLead> plan(GroupView view, long nowNanos) {
@@ -53,8 +62,15 @@ public class LeadPlanner {
         if (hasPriorities && leaders.fail() && !isPaused(nowNanos)) {
             pauseEndsNanos = OptionalLong.of(nowNanos + PAUSE_NANOS);
         }
-        return leader.filter(one -> hasPriorities && !one.eligibility().yields())
+        awaitsAnswer = false;
+        recheckNanos = OptionalLong.empty();
+        Optional<Command.MoveLead> move = leader.filter(
+                        one -> hasPriorities && !one.eligibility().yields())
                 .flatMap(one -> plan(view, one, before, nowNanos));
+        if (!awaitsAnswer) {
+            heirs.planned(nowNanos);
+        }
+        return move;
     }
 
     private boolean isPaused(long nowNanos) {
@@ -68,8 +84,12 @@ public class LeadPlanner {
         for (Member member : view.members()) {
             int priority = member.isCandidate() && member.leadOrder() > token ? member.priority() : Integer.MIN_VALUE;
             if (priority > highest || (priority == highest && best != null && member.leadOrder() < best.leadOrder())) {
-                best = member;
-                highest = priority;
+                if (heirs.isKnownUnavailable(member, nowNanos)) {
+                    recheckNanos = OptionalLong.of(nowNanos + PAUSE_NANOS);
+                } else {
+                    best = member;
+                    highest = priority;
+                }
             }
         }
         if (best == null) {
@@ -85,7 +105,15 @@ public class LeadPlanner {
         boolean now = view.policy().preempts()
                 && highest > leader.priority()
                 && hasWaited(new Contest(token, order), before, nowNanos);
-        if (isPaused(nowNanos) || !(now || ahead.stream().anyMatch(Member::isCandidate))) {
+        // one that is ahead only because it is silent stays there, so that members that crash together cause one view
+        int priority = highest;
+        if (isPaused(nowNanos)
+                || !(now || ahead.stream().anyMatch(one -> one.isCandidate() && one.priority() < priority))) {
+            return Optional.empty();
+        }
+        if (heirs.check(best, nowNanos) != HeirCheck.Verdict.AVAILABLE) {
+            awaitsAnswer = true;
+            recheckNanos = OptionalLong.of(nowNanos + PAUSE_NANOS);
             return Optional.empty();
         }
         if (now && preemptedToken != token) {
@@ -111,6 +139,9 @@ public class LeadPlanner {
 
     /** Whether a pause or a wait is over. A proposal that was lost is repeated then. */
     public boolean isDue(long nowNanos) {
+        if (recheckNanos.isPresent() && nowNanos - recheckNanos.getAsLong() >= 0) {
+            return true;
+        }
         return pauseEndsNanos.isPresent()
                 ? !isPaused(nowNanos)
                 : contest.isPresent() && nowNanos - contestEndsNanos >= 0;

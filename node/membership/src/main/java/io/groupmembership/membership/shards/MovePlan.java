@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
@@ -95,15 +96,23 @@ final class MovePlan {
     }
 
     private final ShardMap map;
+    private final Set<Long> unavailable;
     private final Map<Long, Load> loads = new LinkedHashMap<>();
 
     /** Shards that don't move for balance, because they could go to a taker that avoids them. */
     private final Set<Integer> fixed = new HashSet<>();
 
-    /** @param takers those that can get shards */
-    MovePlan(ShardMap map, List<ShardSummary.Taker> takers) {
+    /**
+     * @param takers those that can get shards
+     * @param unavailable the incarnations of those that neither give nor get any for now
+     */
+    MovePlan(ShardMap map, List<ShardSummary.Taker> takers, Set<Long> unavailable) {
         this.map = map;
-        takers.stream().map(Load::new).forEach(load -> loads.put(load.incarnation, load));
+        this.unavailable = unavailable;
+        takers.stream()
+                .map(Load::new)
+                .filter(load -> !unavailable.contains(load.incarnation))
+                .forEach(load -> loads.put(load.incarnation, load));
         loads.values().stream().filter(load -> !load.isSuspect).forEach(load -> fixed.addAll(load.avoided));
     }
 
@@ -133,7 +142,7 @@ final class MovePlan {
                 if (load.avoided.contains(shard)) {
                     unwanted.add(shard);
                 }
-            } else {
+            } else if (isRecalled || !unavailable.contains(map.owner(shard))) {
                 (map.owner(shard) == 0 ? free : misplaced).add(shard);
             }
         }
@@ -201,7 +210,13 @@ final class MovePlan {
             }
         };
         settled.forEach(sortIn);
-        int budget = Math.ceilDiv(map.summary().count(), PARTS) - map.summary().recalled();
+        // an unavailable owner may not release its shards for a long time
+        long recalled = unavailable.isEmpty()
+                ? map.summary().recalled()
+                : IntStream.range(0, map.summary().count())
+                        .filter(shard -> map.heir(shard) != 0 && !unavailable.contains(map.owner(shard)))
+                        .count();
+        int budget = Math.ceilDiv(map.summary().count(), PARTS) - (int) recalled;
         while (budget-- > 0
                 && !heirs.isEmpty()
                 && !givers.isEmpty()

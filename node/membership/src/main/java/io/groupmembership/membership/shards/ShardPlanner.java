@@ -1,12 +1,15 @@
 package io.groupmembership.membership.shards;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.availability.HeirCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -16,6 +19,8 @@ import java.util.stream.Collectors;
  * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as in
  * a cold start, none is a spare.
  *
+ * <p>A taker that {@link HeirCheck} finds unavailable keeps its shards, and gets no more.
+ *
  * <p>If a plan is the same as the last one, that one had no effect. It is repeated only after a second, so that it
  * can't flood the log. Not thread-safe.
  */
@@ -23,11 +28,17 @@ public class ShardPlanner {
     static final long SPARE_NANOS = 15_000_000_000L;
     private static final long REPEAT_NANOS = 1_000_000_000;
 
+    private final HeirCheck heirs;
+
     /** Since when each member can get shards, by incarnation. */
     private Map<Long, Long> sinceNanos = Map.of();
 
     private OptionalLong dueNanos = OptionalLong.empty();
     private List<Command.Move> lastMoves = List.of();
+
+    public ShardPlanner(HeirCheck heirs) {
+        this.heirs = heirs;
+    }
 
     /** Call this after each change, and when it {@link #isDue}. Returns nothing if the group is at rest. */
     public List<Command.Move> plan(ShardMap map, long nowNanos) {
@@ -42,20 +53,49 @@ public class ShardPlanner {
                 .filter(taker -> nowNanos - taker.getValue() < SPARE_NANOS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        List<Command.Move> moves =
-                takers.isEmpty() || map.summary().count() != map.summary().nextCount()
-                        ? List.of()
-                        : new MovePlan(map, takers).moves(spares.size() == takers.size() ? Set.of() : spares);
+        Function<Set<Long>, List<Command.Move>> planWithout = unavailable -> takers.isEmpty()
+                        || map.summary().count() != map.summary().nextCount()
+                ? List.of()
+                : new MovePlan(map, takers, unavailable).moves(spares.size() == takers.size() ? Set.of() : spares);
+        List<Command.Move> moves = planWithout.apply(Set.of());
+        // the heir of a recalled shard may fail while the owner is stopping
+        boolean isAtRest = moves.isEmpty() && map.summary().recalled() == 0;
+        if (!isAtRest) {
+            // this also probes heirs that are reported, because they may have recovered
+            boolean _ = areAvailable(moves, takers, nowNanos);
+            Set<Long> unavailable = takers.stream()
+                    .map(ShardSummary.Taker::member)
+                    .filter(member -> heirs.isKnownUnavailable(member, nowNanos))
+                    .map(Member::incarnation)
+                    .collect(Collectors.toSet());
+            moves = unavailable.isEmpty() ? moves : planWithout.apply(unavailable);
+            if (!areAvailable(moves, takers, nowNanos)) {
+                lastMoves = isDue(nowNanos) ? List.of() : lastMoves;
+                dueNanos = OptionalLong.of(nowNanos + REPEAT_NANOS);
+                return List.of();
+            }
+        }
+        heirs.planned(nowNanos);
         if (!moves.isEmpty() && moves.equals(lastMoves) && !isDue(nowNanos)) {
             return List.of();
         }
         lastMoves = moves;
-        dueNanos =
-                moves.isEmpty() && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
+        dueNanos = isAtRest && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
         return moves;
     }
 
-    /** Whether a proposal may have been lost, or a spare's time may be over. */
+    /** Checks all heirs of these moves at once. */
+    private boolean areAvailable(List<Command.Move> moves, List<ShardSummary.Taker> takers, long nowNanos) {
+        Set<Long> wanted = moves.stream().map(Command.Move::heir).collect(Collectors.toSet());
+        boolean all = true;
+        for (ShardSummary.Taker taker : takers) {
+            all &= !wanted.contains(taker.member().incarnation())
+                    || heirs.check(taker.member(), nowNanos) == HeirCheck.Verdict.AVAILABLE;
+        }
+        return all;
+    }
+
+    /** Whether a proposal may have been lost, a spare's time may be over, or an heir may have failed or recovered. */
     public boolean isDue(long nowNanos) {
         return dueNanos.isPresent() && nowNanos - dueNanos.getAsLong() >= 0;
     }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -570,6 +571,26 @@ public final class MembershipState {
     /** The member that leads the group now. */
     public Optional<Member> leader(GroupKey key) {
         return tables.groups().find(key).flatMap(GroupState::leads);
+    }
+
+    /** The first members that would lead after the present leader, in that order. */
+    public List<Member> standbys(GroupKey key, int most) {
+        TreeMap<Long, Member> line = new TreeMap<>();
+        tables.groups().find(key).ifPresent(group -> {
+            for (Member member : group.members().inOrder()) {
+                // no order is smaller than its member's incarnation
+                if (line.size() > most && line.lastKey() < member.incarnation()) {
+                    break;
+                }
+                if (member.leadOrder() != LeadEligibility.NEVER) {
+                    line.put(member.leadOrder(), member);
+                }
+                if (line.size() > most + 1) {
+                    line.pollLastEntry();
+                }
+            }
+        });
+        return line.values().stream().skip(1).toList();
     }
 
     /** The member that has this memberId in the group now. */

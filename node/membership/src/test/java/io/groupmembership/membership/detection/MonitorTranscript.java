@@ -8,6 +8,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.TestCluster;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,6 +35,11 @@ final class MonitorTranscript implements MonitorActions {
     private final List<MemberMonitor> pinged = new ArrayList<>();
     private boolean holdsLease = true;
     private boolean late;
+
+    /** What the acks say, and whether the node finds a member that could do the work instead. */
+    Availability says = Availability.AVAILABLE;
+
+    boolean hasHeir;
     private long nowNanos;
     private long nonces;
     private long acks;
@@ -155,7 +161,8 @@ final class MonitorTranscript implements MonitorActions {
 
     /** Its ack comes in now, whatever it answers to. */
     boolean acked(MemberMonitor watch) {
-        long leaseNanos = monitor.acked(watch, watch.epoch(), ++acks, 0, nowNanos);
+        monitor.heard(watch, says, watch.epoch(), ++acks, nowNanos);
+        long leaseNanos = monitor.acked(watch, watch.epoch(), acks, 0, nowNanos);
         if (leaseNanos > 0) {
             write("confirm", watch, " for " + leaseNanos / MILLI);
         }
@@ -208,6 +215,14 @@ final class MonitorTranscript implements MonitorActions {
     @Override
     public void report(MemberMonitor watch, PeerMessage.SeatState state) {
         write("report", watch, " " + state);
+    }
+
+    @Override
+    public void disconnected(MemberMonitor watch, Availability availability) {
+        write("disconnected", watch, "");
+        if (hasHeir) {
+            monitor.replaceable(watch.incarnation(), nowNanos);
+        }
     }
 
     @Override

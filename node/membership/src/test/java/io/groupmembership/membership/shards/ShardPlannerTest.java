@@ -7,6 +7,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.ShardSummary.Taker;
+import io.groupmembership.membership.availability.ScriptedProber;
 import io.groupmembership.membership.state.TestCluster;
 import io.groupmembership.protocol.api.ShardFailure;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ class ShardPlannerTest {
             new long[] {1, 1, 1, 0, 0, 0},
             new long[] {0, 0, 2, 0, 0, 0});
 
-    private final ShardPlanner planner = new ShardPlanner();
+    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().heirCheck());
 
     private static Taker taker(long incarnation, int capacity, int held) {
         return new Taker(

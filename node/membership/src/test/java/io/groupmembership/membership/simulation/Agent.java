@@ -7,6 +7,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Candidacy;
@@ -327,6 +328,15 @@ class Agent extends Client implements Life.Links, Remarks {
             agent.application().granted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
             agent.confirmed(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
         });
+    }
+
+    @Override
+    Availability availability() {
+        if (!isCurrent) {
+            return Availability.AVAILABLE;
+        }
+        tell(_ -> {});
+        return simulation.parts.availability(state.availability().now());
     }
 
     @Override

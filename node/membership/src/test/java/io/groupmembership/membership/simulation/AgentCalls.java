@@ -144,8 +144,12 @@ final class AgentCalls {
     private void deliver(Node at, Command command, Consumer<Reply> back) {
         world.message(agent.place, at.place, at, () -> {
             if (at.accepts(command)) {
-                agent.serve(
-                        at, command, result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true)));
+                at.availability.beforeHandover(
+                        command,
+                        () -> agent.serve(
+                                at,
+                                command,
+                                result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true))));
             } else {
                 back.accept(new Reply(UNAVAILABLE, Optional.empty(), true));
             }

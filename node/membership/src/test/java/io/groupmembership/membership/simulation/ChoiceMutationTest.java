@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.availability.HeirCheck;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.state.LeadMistake;
 import io.groupmembership.protocol.lease.Candidacy;
@@ -45,8 +46,8 @@ class ChoiceMutationTest {
                 }),
                 new LeadMutation("priorities are ignored", "choice", new Parts() {
                     @Override
-                    LeadPlanner leadPlanner() {
-                        return new LeadPlanner() {
+                    LeadPlanner leadPlanner(HeirCheck heirs) {
+                        return new LeadPlanner(heirs) {
                             @Override
                             public Optional<Command.MoveLead> plan(GroupView view, long nowNanos) {
                                 return Optional.empty();
@@ -56,8 +57,8 @@ class ChoiceMutationTest {
                 }),
                 new LeadMutation("the lead is taken back at once", "flapping", new Parts() {
                     @Override
-                    LeadPlanner leadPlanner() {
-                        return new LeadPlanner() {
+                    LeadPlanner leadPlanner(HeirCheck heirs) {
+                        return new LeadPlanner(heirs) {
                             @Override
                             protected long waitNanos() {
                                 return 0;

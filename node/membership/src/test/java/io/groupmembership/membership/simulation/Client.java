@@ -8,6 +8,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.List;
@@ -265,8 +266,9 @@ class Client extends Actor {
     private void acknowledge(Address to, long ack, long ping) {
         if (ack != MemberHeartbeat.NONE) {
             long sent = clockNow();
+            Availability said = availability();
             simulation.toNodeByUdp(
-                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, ping, sent));
+                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, ping, sent, said));
             lastAcks[to.seat()] = ack;
             repeatLater(to, ack, ping);
         }
@@ -283,9 +285,14 @@ class Client extends Actor {
         }
     }
 
-    void probed(Node prober, long incarnation, Runnable answer) {
+    Availability availability() {
+        return Availability.AVAILABLE;
+    }
+
+    void probed(Node prober, long incarnation, Consumer<Availability> answer) {
         if (heartbeat.seat(SeatHeartbeats.ONLY_SEAT).probed(incarnation) != MemberHeartbeat.NONE) {
-            simulation.toNodeByUdp(this, prober, answer);
+            Availability said = availability();
+            simulation.toNodeByUdp(this, prober, () -> answer.accept(said));
         }
         simulation.checks.touched(this);
     }

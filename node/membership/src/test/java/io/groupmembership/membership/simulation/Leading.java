@@ -41,12 +41,14 @@ final class Leading implements LeaderRounds.Log {
                 simulation.parts.nodeRoll(simulation.timing, node.returns, node.clockNow()),
                 new RemovalBatcher(simulation.timing),
                 simulation.parts.seatVotes(node.clockNow()));
-        leadPlanner = simulation.parts.leadPlanner();
+        leadPlanner = simulation.parts.leadPlanner(node.availability.heirCheck(Faults.PAYMENTS, () -> {}));
         node.state.shardedGroups().forEach(this::shardsChanged);
     }
 
     void shardsChanged(GroupKey group) {
-        planners.computeIfAbsent(group, _ -> simulation.parts.shardPlanner());
+        planners.computeIfAbsent(
+                group,
+                _ -> simulation.parts.shardPlanner(node.availability.heirCheck(group, () -> changed.add(group))));
         changed.add(group);
     }
 

@@ -7,6 +7,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.availability.HeirCheck;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.RestoreWait;
@@ -61,8 +62,8 @@ class MixedMutationTest {
                 }),
                 new BrokenRule("a recalled shard leaves room for a free one", "no effect", 1_830, new Parts() {
                     @Override
-                    ShardPlanner shardPlanner() {
-                        return new OverlooksHeldShards();
+                    ShardPlanner shardPlanner(HeirCheck heirs) {
+                        return new OverlooksHeldShards(heirs);
                     }
                 }),
                 new BrokenRule("a silent seat stays", "locked out", new Parts() {
@@ -84,6 +85,10 @@ class MixedMutationTest {
     }
 
     private static final class OverlooksHeldShards extends ShardPlanner {
+        OverlooksHeldShards(HeirCheck heirs) {
+            super(heirs);
+        }
+
         @Override
         public List<Command.Move> plan(ShardMap map, long nowNanos) {
             ShardSummary all = map.summary();

@@ -42,6 +42,7 @@ final class Node extends Actor implements EventSink {
     private final World world;
     MembershipState state;
     NodeHeartbeats heartbeats;
+    NodeAvailability availability;
     NodeReturns returns = new NodeReturns();
     final List<ViewStream> streams = new ArrayList<>();
     int appliedTo = -1;
@@ -68,6 +69,7 @@ final class Node extends Actor implements EventSink {
         this.nodeId = "node-" + place;
         this.state = SimulatedState.create(simulation.cluster, simulation.parts);
         this.heartbeats = new NodeHeartbeats(simulation, this);
+        this.availability = new NodeAvailability(simulation, this);
     }
 
     @Override
@@ -93,6 +95,7 @@ final class Node extends Actor implements EventSink {
         leading = null;
         returns = new NodeReturns();
         heartbeats = new NodeHeartbeats(simulation, this);
+        availability = new NodeAvailability(simulation, this);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::beat);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::lead);
         world.timer(this, world.now() + world.between(0, SLOW_START_NANOS), this::fetch);
@@ -312,6 +315,7 @@ final class Node extends Actor implements EventSink {
     @Override
     public void viewChanged(ViewChange change) {
         simulation.checks.installed(this, change);
+        availability.viewChanged(change);
         oldAgents.viewChanged(state, change, clockNow());
         if (sendsWholeViews()) {
             flushStreams();

@@ -5,19 +5,23 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.availability.ReportedMembers;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.PeerProbe;
+import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.peers.PeerMessage.SeatReport;
 import io.groupmembership.membership.peers.PeerMessage.SeatState;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** What stands for the sockets and timers of a node around the monitor of production, in one life of the process. */
 final class NodeHeartbeats implements MonitorActions {
@@ -105,8 +109,9 @@ final class NodeHeartbeats implements MonitorActions {
         simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, news));
     }
 
-    void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos) {
+    void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos, Availability said) {
         if (monitor.find(to.incarnation(), to.seat()) instanceof Watch watch) {
+            monitor.heard(watch, said, to.epoch(), ackSequence, node.clockNow());
             long answered = simulation.parts.timesAcks() ? pingSequence : 0;
             long leaseNanos = monitor.acked(watch, to.epoch(), ackSequence, answered, node.clockNow());
             if (leaseNanos != NodeMonitor.STRAY) {
@@ -191,26 +196,59 @@ final class NodeHeartbeats implements MonitorActions {
 
     @Override
     public void askPeers(MemberMonitor watch) {
-        Member member = watch.member().member();
-        long intervalNanos = watch.intervalNanos();
-        simulation.toOthers(
-                node, peer -> peer.heartbeats.probe(node, member, new PeerProbe(intervalNanos, peer.clockNow())));
+        ask(watch);
+        if (node.availability.isCurrent()) {
+            node.availability.succession.silent(List.of(NodeMonitor.question(watch)));
+        }
     }
 
-    private void probe(Node asker, Member member, PeerProbe probe) {
+    @Override
+    public void disconnected(MemberMonitor watch, Availability said) {
+        world.tell(() -> node.name() + " hears that " + describe(watch.member().member()) + " is " + said);
+        node.availability
+                .succession
+                .disconnected(
+                        Map.of(NodeMonitor.question(watch), said),
+                        incarnation -> monitor.replaceable(incarnation, node.clockNow()))
+                .forEach(_ -> ask(watch));
+    }
+
+    private void ask(MemberMonitor watch) {
+        Member member = watch.member().member();
+        long intervalNanos = watch.intervalNanos();
+        PeerMessage.Questions questions = new PeerMessage.Questions(node.nodeId, List.of(NodeMonitor.question(watch)));
+        node.availability.reported.asked(questions, node.state, node.clockNow());
+        simulation.toOthers(node, peer -> {
+            peer.availability.reported.asked(questions, peer.state, peer.clockNow());
+            Member latest =
+                    peer.state.member(watch.member().group(), member.memberId()).orElse(member);
+            if (ReportedMembers.seatsOf(peer.nodeId, latest, peer.state) == 0) {
+                peer.heartbeats.probe(
+                        member,
+                        intervalNanos,
+                        answer -> peer.heartbeats.tell(node, member, answer != Availability.SILENT));
+            }
+        });
+    }
+
+    void probe(Member member, long intervalNanos, Consumer<Availability> answer) {
+        probe(member, new PeerProbe(intervalNanos, node.clockNow()), answer);
+    }
+
+    private void probe(Member member, PeerProbe probe, Consumer<Availability> answer) {
         switch (probe.turn(node.clockNow())) {
             case PING -> {
                 simulation.toMember(
                         node,
                         simulation.clientOf(member),
-                        it -> it.probed(node, member.incarnation(), () -> {
+                        it -> it.probed(node, member.incarnation(), said -> {
                             if (probe.answered()) {
-                                tell(asker, member, true);
+                                answer.accept(said);
                             }
                         }));
-                world.timer(node, node.clock.trueTimeOf(probe.dueNanos()), () -> probe(asker, member, probe));
+                world.timer(node, node.clock.trueTimeOf(probe.dueNanos()), () -> probe(member, probe, answer));
             }
-            case FAILED -> tell(asker, member, false);
+            case FAILED -> answer.accept(Availability.SILENT);
             case NOTHING -> {}
         }
     }

@@ -1,6 +1,9 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.Prober;
+import io.groupmembership.membership.availability.Succession;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -14,6 +17,7 @@ import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Drift;
@@ -109,12 +113,30 @@ class Parts implements SimulatedState.Mutation {
         return new Ownership(nowNanos);
     }
 
-    ShardPlanner shardPlanner() {
-        return new ShardPlanner();
+    /** What the nodes find out about the availability of members. */
+    Prober prober(Prober real) {
+        return real;
     }
 
-    LeadPlanner leadPlanner() {
-        return new LeadPlanner();
+    Succession succession(Succession.Log log, Prober prober) {
+        return new Succession(log, prober);
+    }
+
+    /** What an agent's heartbeats say. */
+    Availability availability(Availability real) {
+        return real;
+    }
+
+    boolean renewsTokensOfPassedOver() {
+        return true;
+    }
+
+    ShardPlanner shardPlanner(HeirCheck heirs) {
+        return new ShardPlanner(heirs);
+    }
+
+    LeadPlanner leadPlanner(HeirCheck heirs) {
+        return new LeadPlanner(heirs);
     }
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.availability.HeirCheck;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.ShardMistake;
 import io.groupmembership.protocol.lease.Grant;
@@ -88,8 +89,8 @@ record ShardMutation(String name, String property, Parts parts) {
                 }),
                 new ShardMutation("a spare stays a spare", "balance", new Parts() {
                     @Override
-                    ShardPlanner shardPlanner() {
-                        return new ShardPlanner() {
+                    ShardPlanner shardPlanner(HeirCheck heirs) {
+                        return new ShardPlanner(heirs) {
                             @Override
                             public boolean isDue(long nowNanos) {
                                 return false;

@@ -16,6 +16,7 @@ import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.Term;
+import io.groupmembership.membership.availability.ScriptedProber;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.protocol.LeadPriority;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class MoveLeadTest {
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final LeadPlanner planner = new LeadPlanner();
+    private final LeadPlanner planner = new LeadPlanner(new ScriptedProber().heirCheck());
     private long nowNanos = -7_000 * SECOND;
 
     private Member leader() {

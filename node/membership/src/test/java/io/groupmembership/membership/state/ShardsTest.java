@@ -12,6 +12,7 @@ import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.StateSize;
+import io.groupmembership.membership.availability.ScriptedProber;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
@@ -34,7 +35,7 @@ class ShardsTest {
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final ShardPlanner planner = new ShardPlanner();
+    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().heirCheck());
     private final Deque<String> takers = new ArrayDeque<>();
     private long nowNanos;
     private int joins;

@@ -5,15 +5,18 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.availability.Prober;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.LeadRequest;
 import io.groupmembership.protocol.api.LeadResponse;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -25,8 +28,10 @@ import java.util.concurrent.CompletableFuture;
 class LeadMoves {
     private final Reads reads;
     private final Writes writes;
+    private final Prober prober;
 
-    LeadMoves(Reads reads, Writes writes) {
+    LeadMoves(Reads reads, Writes writes, MissedHeartbeats missed) {
+        this.prober = missed.prober(Thread::startVirtualThread);
         this.reads = reads;
         this.writes = writes;
     }
@@ -47,8 +52,36 @@ class LeadMoves {
                 List.of(group.namespace(), group.name(), "leaders"),
                 digest -> digest.add(memberId).add(token.orElse(0L)));
         return reads.readLatest(state -> Reading.of(state, group, memberId, token))
-                .thenCompose(read -> writes.propose(new Request(key, read.command))
+                .thenCompose(read -> requireAvailableHeir(read, key)
+                        .thenCompose(_ -> writes.propose(new Request(key, read.command)))
                         .thenApply(result -> response(read, result, token.isPresent())));
+    }
+
+    /** A request that is repeated, refused or withdrawn moves nothing, and gets its answer from the log. */
+    private CompletableFuture<Void> requireAvailableHeir(Reading read, Optional<Request.IdempotencyKey> key) {
+        Command.MoveLead move = read.command;
+        return reads.readHere(state -> state.member(move.group(), move.memberId())
+                        .filter(_ -> !read.withdraws
+                                && state.resultIfUnchanged(new Request(key, move))
+                                        .isEmpty()))
+                .thenCompose(heir -> {
+                    CompletableFuture<Availability> answer = new CompletableFuture<>();
+                    heir.ifPresentOrElse(
+                            one -> prober.check(move.group(), one, answer::complete),
+                            () -> answer.complete(Availability.AVAILABLE));
+                    return answer;
+                })
+                .thenAccept(answer -> {
+                    if (answer != Availability.AVAILABLE) {
+                        String why = switch (answer) {
+                            case SILENT -> " does not answer heartbeats";
+                            case STOPPING -> " is stopping";
+                            default -> " can't use the nodes' API";
+                        };
+                        throw Problems.conflict(
+                                "member-unavailable", move.memberId() + why + ", so the lead does not move");
+                    }
+                });
     }
 
     private record Reading(Command.MoveLead command, boolean withdraws) {

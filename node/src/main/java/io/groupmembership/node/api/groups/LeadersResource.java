@@ -97,7 +97,8 @@ public class LeadersResource {
             summary = "Move the lead to a member",
             description = "The member becomes next in line, and the leader is asked to hand over. It keeps the lead"
                     + " until its application has stopped leading. Nobody loses traffic or shards. Naming the leader"
-                    + " withdraws a request that its agent has not seen. Needs format level 8.")
+                    + " withdraws a request that its agent has not seen. A member that is silent, stopping or disconnected"
+                    + " is refused. Needs format level 8.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = LeadRequest.class)))
     @APIResponse(
             responseCode = "200",

@@ -12,6 +12,7 @@ import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.OutageAccess;
+import io.groupmembership.node.plans.Successors;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -30,8 +31,15 @@ class Amendments {
     private final Handovers handovers;
     private final OldAgentHandovers oldAgents;
     private final OutageAccess outage;
+    private final Successors successors;
 
-    Amendments(Writes writes, Handovers handovers, OldAgentHandovers oldAgents, OutageAccess outage) {
+    Amendments(
+            Writes writes,
+            Handovers handovers,
+            OldAgentHandovers oldAgents,
+            OutageAccess outage,
+            Successors successors) {
+        this.successors = successors;
         this.outage = outage;
         this.writes = writes;
         this.handovers = handovers;
@@ -51,11 +59,14 @@ class Amendments {
                 List.of(group.namespace(), group.name(), "members", memberId),
                 digest -> digest.add(incarnation.orElse(0)).add(amendments.toString()));
         CompletableFuture<Result> result;
-        if (request.token() != null && OutageAccess.isByKey(http)) {
+        Long token = request.token();
+        if (token != null) {
             // the weaker form needs one idempotency key for all repetitions, but a member's differs from its pod's
-            result = handovers.namingToken(amend, request.token(), key);
-        } else if (request.token() != null) {
-            result = handovers.giveUp(amend, request.token(), key);
+            boolean isByKey = OutageAccess.isByKey(http);
+            result = successors
+                    .beforeHandover(group, incarnation.orElse(0))
+                    .thenCompose(_ ->
+                            isByKey ? handovers.namingToken(amend, token, key) : handovers.giveUp(amend, token, key));
         } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
             result = oldAgents.giveUp(amend);
         } else {

@@ -5,7 +5,6 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.api.state.Reads;
@@ -17,6 +16,7 @@ import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
+import io.groupmembership.protocol.heartbeat.Availability;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
@@ -127,14 +127,13 @@ public class EvidenceResource {
                                         .member(group, one.memberId())
                                         .filter(member -> member.incarnation() == one.incarnation())
                                         .stream())
-                                .map(member -> new MonitoredMember(group, member, state.policy(group), 0))
                                 .toList())
                 .thenCompose(members -> CompletableFuture.allOf(members.stream()
-                        .map(member -> missed.answers(member).thenAccept(answers -> {
-                            if (answers) {
+                        .map(member -> missed.probe(group, member).thenAcceptAsync(answer -> {
+                            if (answer != Availability.SILENT) {
                                 throw Problems.conflict(
                                         "still-answering",
-                                        member.member().spec().memberId() + " is not missing heartbeats, so it stays");
+                                        member.memberId() + " is not missing heartbeats, so it stays");
                             }
                         }))
                         .toArray(CompletableFuture[]::new)));

@@ -15,6 +15,7 @@ import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.Instances;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.node.plans.Successors;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.LeaveResponse;
@@ -39,8 +40,10 @@ class Leaves {
     private final Goodbyes goodbyes;
     private final Replica replica;
     private final ProvenEnds ends;
+    private final Successors successors;
 
-    Leaves(Writes writes, Goodbyes goodbyes, Replica replica, ProvenEnds ends) {
+    Leaves(Writes writes, Goodbyes goodbyes, Replica replica, ProvenEnds ends, Successors successors) {
+        this.successors = successors;
         this.ends = ends;
         this.writes = writes;
         this.goodbyes = goodbyes;
@@ -83,7 +86,9 @@ class Leaves {
         CompletableFuture<Result> result;
         if (incarnation.isPresent()) {
             result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong(), evidence)
-                    .thenCompose(propose);
+                    .thenCompose(command -> successors
+                            .beforeHandover(group, incarnation.getAsLong())
+                            .thenCompose(_ -> propose.apply(command)));
         } else if (revoke.isPresent()) {
             result = QueryParameters.isTrue(http, "running")
                     ? propose.apply(new Command.Revoke(group, memberId, revoke))

@@ -42,6 +42,7 @@ public class AgentState {
     private final PodProbes probes;
     private final Trial trial;
     private final LateGoodbyes goodbyes;
+    private final OwnAvailability availability;
 
     private MemberState state = MemberState.JOINING;
     private final Deque<Change> recent = new ArrayDeque<>(List.of(new Change(0, state, 0)));
@@ -84,6 +85,7 @@ public class AgentState {
         probes = new PodProbes(this);
         trial = new Trial(this);
         goodbyes = parts.goodbyes(this);
+        availability = new OwnAvailability(this);
     }
 
     // ---- time
@@ -157,6 +159,10 @@ public class AgentState {
 
     public LateGoodbyes goodbyes() {
         return goodbyes;
+    }
+
+    public OwnAvailability availability() {
+        return availability;
     }
 
     /** The lead of the present incarnation. */
@@ -239,8 +245,7 @@ public class AgentState {
             view = Math.max(view, number);
             candidacy.heardOf(number);
             application.pinged(intervalNanos);
-            life.following()
-                    .ifPresent(following -> following.lag.heardOf(number, position, intervalNanos, agenda.now()));
+            life.following().ifPresent(following -> following.heardOf(number, position, intervalNanos));
             publish();
         }
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StreamLag;
 import java.time.Duration;
@@ -24,6 +25,9 @@ public final class Following implements Life.Stage {
     private static final Duration LASTING = Duration.ofSeconds(10);
     private static final int MAX_DOUBTS = 3;
 
+    /** The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected. */
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(2);
+
     private enum Subject {
         UNKNOWN,
         OWN_STATE,
@@ -39,6 +43,7 @@ public final class Following implements Life.Stage {
     private boolean fullViewNeeded;
     private long openedNanos;
     private boolean isCurrent;
+    private long connectedUntilNanos;
 
     /** Of the last event. */
     private Subject subject = Subject.UNKNOWN;
@@ -53,6 +58,7 @@ public final class Following implements Life.Stage {
         lag = agent.parts.streamLag(agent.agenda.now());
         backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
         knownView = Math.max(0, view - 1);
+        connectedUntilNanos = agent.agenda.after(RECONNECT_TIME);
         // otherwise the stream could begin after a change of this member
         fullViewNeeded = !isFirstView;
     }
@@ -100,9 +106,35 @@ public final class Following implements Life.Stage {
         return isCurrent;
     }
 
+    /** Whether the agent would soon hear of work that the nodes give it. */
+    boolean isConnected() {
+        return connectedUntilNanos - agent.agenda.now() > 0;
+    }
+
+    private void streamWorks() {
+        // a stream of the whole group has rare keep-alives, and the caller ends it if they stay out
+        Duration quiet = subject == Subject.OWN_STATE ? Duration.ofNanos(OwnState.REPEAT_NANOS) : Duration.ofMinutes(1);
+        connectedUntilNanos = agent.agenda.after(quiet.plus(RECONNECT_TIME));
+    }
+
+    private void streamFails() {
+        connectedUntilNanos = Math.min(connectedUntilNanos, agent.agenda.after(RECONNECT_TIME));
+    }
+
+    /** The parameters are explained at {@link StreamLag}. */
+    void heardOf(long view, long position, long intervalNanos) {
+        lag.heardOf(view, position, intervalNanos, agent.agenda.now());
+        if (lag.isBehind()) {
+            streamFails();
+        }
+    }
+
     /** The stream has brought some bytes. */
     public void progressed() {
         lag.progressed(agent.agenda.now());
+        if (!lag.isBehind()) {
+            streamWorks();
+        }
     }
 
     /** Returns whether to read on. */
@@ -137,6 +169,7 @@ public final class Following implements Life.Stage {
         isCurrent = true;
         subject = shards == null ? Subject.WHOLE_GROUP : Subject.OWN_STATE;
         lag.reached(knownView, shards == null ? 0 : shards.position());
+        streamWorks();
         if (shards != null) {
             agent.shards().lane().cancel();
             agent.shards().listed(shards);
@@ -153,6 +186,7 @@ public final class Following implements Life.Stage {
         Lane lane = agent.life().lane();
         boolean cancelled = lane.finish();
         isCurrent = false;
+        streamFails();
         if (!agent.life().isIn(this) || agent.life().isStopping()) {
             return false;
         }

@@ -88,6 +88,14 @@ public final class OwnShards {
         return reports;
     }
 
+    boolean wasAsked() {
+        return wasAsked;
+    }
+
+    boolean isInUse() {
+        return ownership.isInUse(agent.agenda.now());
+    }
+
     boolean hasList() {
         return ownership.list().position() >= 0;
     }

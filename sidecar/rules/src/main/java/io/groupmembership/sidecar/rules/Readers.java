@@ -58,6 +58,7 @@ public final class Readers {
      * @param startedNanos when the reader's run of the application started, by the boot clock
      */
     public Reader open(String name, OptionalLong startedNanos) {
+        agent.availability().askedAboutLead();
         Reader reader = new Reader(name, startedNanos);
         if (!name.equals(Promises.UNNAMED)) {
             end(connected.put(name, reader));
@@ -85,6 +86,10 @@ public final class Readers {
     void applicationEnded(String name) {
         close(name);
         agent.candidacy().applicationEnded(connected.keySet());
+    }
+
+    boolean isAnyConnected() {
+        return !connected.isEmpty();
     }
 
     boolean hasAllLaunchers() {

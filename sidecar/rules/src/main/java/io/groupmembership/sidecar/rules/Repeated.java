@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
@@ -16,6 +17,7 @@ public final class Repeated<T> {
     private final Lane lane;
     private final Backoff backoff;
     private Optional<Request<T>> last = Optional.empty();
+    private boolean failed;
 
     Repeated(AgentState agent, Duration firstPause, Supplier<Optional<T>> wanted) {
         this.agent = agent;
@@ -34,15 +36,22 @@ public final class Repeated<T> {
                 .flatMap(following -> wanted.get().map(content -> new Request<>(following.incarnation, content)));
         if (!request.equals(last)) {
             last = request;
+            failed = false;
             backoff.reset();
             lane.cancel();
         }
         return lane.isFree() ? lane.begin(request) : Optional.empty();
     }
 
+    /** Whether the present request is of this kind, and its last attempt has failed. */
+    boolean hasFailed(Predicate<T> kind) {
+        return failed && last.map(Request::content).filter(kind).isPresent();
+    }
+
     /** @param failure empty if a node has taken the request */
     public void answered(Optional<String> failure) {
         boolean _ = lane.finish();
+        failed = failure.isPresent();
         if (agent.life().following().isPresent()) {
             failure.ifPresent(agent.remarks::sayAtTimes);
         }

@@ -1,0 +1,35 @@
+package io.groupmembership.protocol.heartbeat;
+
+import java.util.List;
+
+/** Whether a member can take the lead or a shard. Its agent says so in each answer, so the order is part of the format. */
+public enum Availability {
+    /** Agents of 0.3.0 and earlier always say this. */
+    AVAILABLE,
+    /** The agent is about to leave. */
+    STOPPING,
+    /** The agent answers heartbeats, but can't use the nodes' API. The work that it has goes on. */
+    DISCONNECTED,
+    /** It is disconnected and runs no work, and its application takes shards. */
+    WAITS_FOR_SHARDS,
+    /** It is disconnected and runs no work, and its application takes the lead, and perhaps shards too. */
+    WAITS_FOR_LEAD,
+    /** The member has not answered. No agent sends this. */
+    SILENT;
+
+    private static final List<Availability> ALL = List.of(values());
+
+    /** An unknown code has no effect, as with nodes that know none. */
+    static Availability ofCode(long code) {
+        return code < SILENT.ordinal() ? ALL.get((int) code) : AVAILABLE;
+    }
+
+    public boolean isDisconnected() {
+        return this == DISCONNECTED || isStalled();
+    }
+
+    /** Whether the member can't start work that it is given, and has none that its removal would stop. */
+    public boolean isStalled() {
+        return this == WAITS_FOR_SHARDS || this == WAITS_FOR_LEAD;
+    }
+}

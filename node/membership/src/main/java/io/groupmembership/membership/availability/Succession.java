@@ -1,0 +1,225 @@
+package io.groupmembership.membership.availability;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.heartbeat.Availability;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/**
+ * Sees to it that an available member follows one that ends its work or can't do it. Every node does this.
+ *
+ * <ol>
+ *   <li>Before a leader hands over, the next in line is probed. If it is unavailable, it is passed over for the first
+ *       standby that answers as available.
+ *   <li>The same happens as soon as the next in line is disconnected, or is silent in a group that outlasts outages. In
+ *       other groups a silent member is soon removed, and members that crash together must cause only one view.
+ *   <li>A stalled member is replaceable if it holds the lead or shards, and a member that could get them is available.
+ * </ol>
+ *
+ * <p>Passing over needs format level 8, which a fault must not raise. Not thread-safe.
+ */
+public class Succession {
+
+    /** The most members that are probed at once. Each search takes the next ones. */
+    private static final int MAX_PROBES = 16;
+
+    /** The replicated state, as one node has it. */
+    public interface Log {
+        <T> T read(Function<MembershipState, T> reader);
+
+        /** @param done runs on the caller's thread when the command is committed or has failed */
+        void propose(Command command, Runnable done);
+    }
+
+    private final Log log;
+    private final Prober prober;
+    private long searches;
+
+    public Succession(Log log, Prober prober) {
+        this.log = log;
+        this.prober = prober;
+    }
+
+    /** Whether a request in which this member gives up the lead or leaves must wait for {@link #prepare}. */
+    public static boolean precedesHandover(MembershipState state, GroupKey group, long incarnation) {
+        return state.leader(group)
+                        .filter(leader -> leader.incarnation() == incarnation && leader.hasLease())
+                        .isPresent()
+                && state.level().includes(FormatLevel.SEAT_MOVES)
+                && state.standbys(group, 2).size() == 2;
+    }
+
+    /**
+     * Makes an available member next in line.
+     *
+     * @param done gets whether any standby is available
+     */
+    public void prepare(GroupKey group, Consumer<Boolean> done) {
+        Optional<Member> leader = log.read(state -> state.leader(group));
+        List<Member> next = log.read(state -> state.standbys(group, 1));
+        findAvailable(group, next, first -> {
+            if (first.isPresent() || leader.isEmpty()) {
+                done.accept(first.isPresent());
+                return;
+            }
+            List<Member> others = log.read(state -> state.standbys(group, Command.MoveLead.MAX_PASSED));
+            findAvailable(
+                    group,
+                    others,
+                    heir -> heir.flatMap(one -> log.read(
+                                    state -> passOver(state, group, leader.get().leadOrder(), one)))
+                            .ifPresentOrElse(
+                                    move -> log.propose(move, () -> done.accept(true)),
+                                    () -> done.accept(heir.isPresent())));
+        });
+    }
+
+    private static Optional<Command> passOver(MembershipState state, GroupKey group, long token, Member heir) {
+        // while the leader yields, only another request to yield changes the line
+        return state.leader(group)
+                .filter(leader -> leader.leadOrder() == token && state.level().includes(FormatLevel.SEAT_MOVES))
+                .map(leader -> new Command.MoveLead(
+                        group,
+                        token,
+                        heir.memberId(),
+                        heir.incarnation(),
+                        leader.eligibility().yields()));
+    }
+
+    /** Call this for the members that have missed a round of this node. */
+    public void silent(List<PeerMessage.Question> members) {
+        byGroup(members).forEach((group, silent) -> {
+            if (log.read(state -> state.policy(group).outlasts() && silent.containsKey(nextInLine(state, group)))) {
+                prepare(group, _ -> {});
+            }
+        });
+    }
+
+    /**
+     * Call this for the members that have told this node's monitor that they are disconnected.
+     *
+     * @param replaceable gets the incarnations that should lose their lease
+     * @return those that the other nodes should know of, because they have work or may get some next
+     */
+    public List<PeerMessage.Question> disconnected(
+            Map<PeerMessage.Question, Availability> members, LongConsumer replaceable) {
+        Map<Long, Availability> said = new HashMap<>();
+        members.forEach((member, availability) -> said.put(member.incarnation(), availability));
+        List<PeerMessage.Question> relevant = new ArrayList<>();
+        byGroup(members.keySet()).forEach((group, questions) -> {
+            Set<Long> involved = new HashSet<>(followLead(group, said, replaceable));
+            involved.addAll(followShards(group, said, replaceable));
+            questions.keySet().retainAll(involved);
+            relevant.addAll(questions.values());
+        });
+        return relevant;
+    }
+
+    /** Returns the incarnations of the leader and the next in line. */
+    private List<Long> followLead(GroupKey group, Map<Long, Availability> said, LongConsumer replaceable) {
+        long leader =
+                log.read(state -> state.leader(group).map(Member::incarnation).orElse(0L));
+        long next = log.read(state -> nextInLine(state, group));
+        boolean isStalled = said.get(leader) == Availability.WAITS_FOR_LEAD;
+        if (isStalled || said.get(next) == Availability.WAITS_FOR_LEAD) {
+            prepare(group, found -> {
+                if (found && isStalled) {
+                    replaceable.accept(leader);
+                }
+            });
+        }
+        return List.of(leader, next);
+    }
+
+    /** Returns the incarnations of all members that have or take shards. */
+    private List<Long> followShards(GroupKey group, Map<Long, Availability> said, LongConsumer replaceable) {
+        List<ShardSummary.Taker> takers = log.read(
+                        state -> state.shardSummary(group).orElse(ShardSummary.NONE))
+                .takers();
+        List<Long> stalled = takers.stream()
+                .filter(taker -> taker.held() > 0)
+                .map(taker -> taker.member().incarnation())
+                .filter(owner ->
+                        said.getOrDefault(owner, Availability.AVAILABLE).isStalled())
+                .toList();
+        if (!stalled.isEmpty()) {
+            List<Member> withRoom = takers.stream()
+                    .filter(taker -> taker.held() < taker.capacity())
+                    .map(ShardSummary.Taker::member)
+                    .toList();
+            findAvailable(group, withRoom, heir -> heir.ifPresent(_ -> stalled.forEach(replaceable::accept)));
+        }
+        return takers.stream().map(taker -> taker.member().incarnation()).toList();
+    }
+
+    /** Answers once: with the first member that is available, or with none when all probes have failed. */
+    private void findAvailable(GroupKey group, List<Member> members, Consumer<Optional<Member>> found) {
+        List<Member> candidates = new ArrayList<>(members);
+        candidates.removeIf(member -> member.revocation() != null || prober.isReported(member));
+        if (candidates.isEmpty()) {
+            found.accept(Optional.empty());
+            return;
+        }
+        if (candidates.size() > MAX_PROBES) {
+            Collections.rotate(candidates, (int) (-searches++ * MAX_PROBES % candidates.size()));
+            candidates.subList(MAX_PROBES, candidates.size()).clear();
+        }
+        List<Member> pending = new ArrayList<>(candidates);
+        candidates.forEach(member -> prober.check(group, member, answer -> {
+            if (pending.remove(member) && (answer == Availability.AVAILABLE || pending.isEmpty())) {
+                pending.clear();
+                found.accept(Optional.of(member).filter(_ -> answer == Availability.AVAILABLE));
+            }
+        }));
+    }
+
+    /**
+     * The commands that put the members which this change has passed over at the end of the line. Their agents ask for that
+     * too, but may not while Kubernetes' API server is down. Agents before 0.2.0 can't take a token that they have not asked for.
+     */
+    public static List<Command> newTokens(ViewChange change) {
+        return change.amended().stream()
+                .filter(member -> member.spec().countsSeats()
+                        && change.news().amendments().get(member.incarnation()) == Happening.PASSED_OVER)
+                .<Command>map(member -> new Command.Amend(
+                        change.group(),
+                        member.memberId(),
+                        OptionalLong.of(member.incarnation()),
+                        List.of(new Command.Amendment.Leads(true))))
+                .toList();
+    }
+
+    private static long nextInLine(MembershipState state, GroupKey group) {
+        return state.standbys(group, 1).stream()
+                .mapToLong(Member::incarnation)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private static Map<GroupKey, Map<Long, PeerMessage.Question>> byGroup(Collection<PeerMessage.Question> members) {
+        Map<GroupKey, Map<Long, PeerMessage.Question>> groups = new TreeMap<>();
+        members.forEach(member ->
+                groups.computeIfAbsent(member.group(), _ -> new TreeMap<>()).put(member.incarnation(), member));
+        return groups;
+    }
+}

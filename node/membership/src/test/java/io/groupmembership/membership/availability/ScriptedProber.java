@@ -1,0 +1,47 @@
+package io.groupmembership.membership.availability;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Member;
+import io.groupmembership.protocol.heartbeat.Availability;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Answers as a test has said, and at once unless the test holds the answers back. */
+public final class ScriptedProber implements Prober {
+
+    public final Map<String, Availability> answers = new HashMap<>();
+    public final Set<String> reported = new HashSet<>();
+
+    public boolean isHolding;
+    private final List<Runnable> held = new ArrayList<>();
+
+    public HeirCheck heirCheck() {
+        return new HeirCheck(new GroupKey("default", "any"), this, () -> GroupPolicy.DEFAULT);
+    }
+
+    @Override
+    public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
+
+        held.add(() -> answer.accept(answers.getOrDefault(member.memberId(), Availability.AVAILABLE)));
+        if (!isHolding) {
+            deliver();
+        }
+    }
+
+    public void deliver() {
+        while (!held.isEmpty()) {
+            held.removeFirst().run();
+        }
+    }
+
+    @Override
+    public boolean isReported(Member member) {
+        return reported.contains(member.memberId());
+    }
+}

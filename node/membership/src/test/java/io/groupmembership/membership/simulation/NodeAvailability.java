@@ -1,0 +1,105 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.Prober;
+import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.protocol.heartbeat.Availability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** What stands for a node's own probes and for the thread of its {@link Succession}, in one life of the process. */
+final class NodeAvailability implements Succession.Log {
+
+    private static final long HANDOVER_TIMEOUT_NANOS = 1_800 * World.MILLI;
+
+    final ReportedMembers reported = new ReportedMembers();
+    final Succession succession;
+    private final Simulation simulation;
+    private final Node node;
+
+    NodeAvailability(Simulation simulation, Node node) {
+        this.simulation = simulation;
+        this.node = node;
+        succession = simulation.parts.succession(this, prober(() -> {}));
+    }
+
+    /** The schedules of the other plans were found with nodes of 0.3.0, which take every member for available. */
+    boolean isCurrent() {
+        return simulation.plan.outlasts() && simulation.releases == Simulation.Releases.CURRENT;
+    }
+
+    Prober prober(Runnable afterAnswer) {
+        return simulation.parts.prober(new Prober() {
+            @Override
+            public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
+                if (isCurrent()) {
+                    node.heartbeats.probe(
+                            member, POLICY.intervalMillis() * World.MILLI, answer.andThen(_ -> afterAnswer.run()));
+                } else {
+                    answer.accept(Availability.AVAILABLE);
+                }
+            }
+
+            @Override
+            public boolean isReported(Member member) {
+                return isCurrent() && reported.contains(member.incarnation(), node.clockNow());
+            }
+        });
+    }
+
+    HeirCheck heirCheck(GroupKey group, Runnable afterAnswer) {
+        return new HeirCheck(group, prober(afterAnswer), () -> node.state.policy(group));
+    }
+
+    /** Serves an agent's request, but first checks the next in line if it hands the lead over. */
+    void beforeHandover(Command command, Runnable serve) {
+        switch (command) {
+            case Command.Leave leave -> beforeHandover(leave.group(), leave.incarnation(), serve);
+            case Command.Amend amend
+            when amend.amendments().getFirst() instanceof Command.Amendment.GivesUp ->
+                beforeHandover(amend.group(), amend.incarnation(), serve);
+            default -> serve.run();
+        }
+    }
+
+    private void beforeHandover(GroupKey group, OptionalLong incarnation, Runnable serve) {
+        if (!isCurrent() || !Succession.precedesHandover(node.state, group, incarnation.orElse(0))) {
+            serve.run();
+            return;
+        }
+        List<Runnable> waiting = new ArrayList<>(List.of(serve));
+        Runnable once = () -> {
+            if (!waiting.isEmpty()) {
+                waiting.removeFirst().run();
+            }
+        };
+        simulation.world.timer(node, simulation.world.now() + HANDOVER_TIMEOUT_NANOS, once);
+        succession.prepare(group, _ -> once.run());
+    }
+
+    void viewChanged(ViewChange change) {
+        if (node.leads() && isCurrent() && simulation.parts.renewsTokensOfPassedOver()) {
+            Succession.newTokens(change).forEach(command -> simulation.raft.propose(node, command));
+        }
+    }
+
+    @Override
+    public <T> T read(Function<MembershipState, T> reader) {
+        return reader.apply(node.state);
+    }
+
+    @Override
+    public void propose(Command command, Runnable done) {
+        simulation.world.tell(() -> node.name() + " proposes " + command);
+        simulation.raft.propose(node, command, _ -> simulation.world.timer(node, simulation.world.now(), done));
+    }
+}

@@ -1,0 +1,234 @@
+package io.groupmembership.membership.state;
+
+import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.ScriptedProber;
+import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.lead.LeadPlanner;
+import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.membership.shards.ShardPlanner;
+import io.groupmembership.protocol.LeadPriority;
+import io.groupmembership.protocol.heartbeat.Availability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Work goes only to members that can take it. The members are a, b and c, and a leads. */
+class AvailabilityTest implements Succession.Log {
+
+    private static final long SECOND = 1_000_000_000;
+
+    private final TestCluster cluster = TestCluster.withNodes(3);
+    private final ScriptedProber prober = new ScriptedProber();
+    private final Succession succession = new Succession(this, prober);
+    private final ShardPlanner shards = new ShardPlanner(prober.heirCheck());
+    private final LeadPlanner lead = new LeadPlanner(prober.heirCheck());
+    private final List<Long> replaceable = new ArrayList<>();
+    private long nowNanos;
+
+    @BeforeEach
+    void join() {
+        cluster.apply(FormatLevel.LATEST.raisingCommand());
+        List.of("a", "b", "c").forEach(id -> cluster.in(PAYMENTS, TestCluster.current(id, 1)));
+        prober.isHolding = true;
+    }
+
+    @Test
+    void aHandoverPassesOverADeadStandbyWhichGetsANewTokenWithoutAsking() {
+        prober.answers.put("b", Availability.SILENT);
+        succession.prepare(PAYMENTS, _ -> {});
+        prober.deliver();
+        assertThat(standbys()).containsExactly("c");
+
+        Succession.newTokens(cluster.changes.getLast()).forEach(cluster::apply);
+        assertThat(standbys()).containsExactly("c", "b");
+    }
+
+    @Test
+    void aSilentStandbyKeepsItsPlaceUnlessTheGroupOutlastsOutages() {
+        prober.reported.add("b");
+        succession.silent(List.of(question("b")));
+        prober.deliver();
+        assertThat(standbys()).containsExactly("b", "c");
+
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.outlasting(100_000, 10)));
+        succession.silent(List.of(question("b")));
+        prober.deliver();
+        assertThat(standbys()).containsExactly("c");
+    }
+
+    @Test
+    void aStalledLeaderIsReplaceableOnlyIfAStandbyIsAvailable() {
+        prober.answers.putAll(Map.of("b", Availability.WAITS_FOR_LEAD, "c", Availability.STOPPING));
+        says("a", Availability.WAITS_FOR_LEAD);
+        assertThat(replaceable).isEmpty();
+
+        prober.answers.remove("c");
+        says("a", Availability.WAITS_FOR_LEAD);
+        assertThat(replaceable).containsExactly(incarnation("a"));
+        assertThat(standbys()).containsExactly("c");
+    }
+
+    @Test
+    void oneAvailableStandbyIsFoundBehindManyThatAreNot() {
+        IntStream.range(0, 100).forEach(number -> cluster.in(PAYMENTS, TestCluster.current("m" + number, 1)));
+        standbys().forEach(id -> prober.answers.put(id, Availability.WAITS_FOR_LEAD));
+        prober.answers.remove("m90");
+        IntStream.range(0, 7).forEach(_ -> says("a", Availability.WAITS_FOR_LEAD));
+
+        assertThat(standbys()).startsWith("m90");
+    }
+
+    @Test
+    void aMemberThatWorksOrHoldsNothingThatItWantsIsNeverReplaceable() {
+        says("a", Availability.DISCONNECTED);
+        says("a", Availability.WAITS_FOR_SHARDS);
+        says("c", Availability.WAITS_FOR_LEAD);
+
+        assertThat(replaceable).isEmpty();
+    }
+
+    @Test
+    void aStalledOwnerIsReplaceableOnlyIfAnotherMemberHasRoom() {
+        takeShards(2);
+        says("b", Availability.WAITS_FOR_SHARDS);
+        assertThat(replaceable).isEmpty();
+
+        takeShards(3);
+        says("b", Availability.WAITS_FOR_SHARDS);
+        assertThat(replaceable).containsExactly(incarnation("b"));
+    }
+
+    @Test
+    void aDrainMovesNoShardToAnUnavailableMemberAndTakesNoneFromIt() {
+        takeShards(6);
+        prober.answers.put("b", Availability.DISCONNECTED);
+        amend("a", new Command.Amendment.Drained(true));
+        planFor(3);
+
+        assertThat(heirs()).containsExactly(incarnation("c"), incarnation("c"));
+    }
+
+    @Test
+    void aShardGetsAnotherHeirIfItsHeirDiesWhileTheOwnerStops() {
+        takeShards(6);
+        amend("a", new Command.Amendment.Drained(true));
+        planFor(3);
+        assertThat(heirs()).contains(incarnation("b"));
+
+        prober.reported.add("b");
+        planFor(2);
+        assertThat(heirs()).containsOnly(incarnation("c"));
+    }
+
+    @Test
+    void aMemberThatOnlyThisNodeCannotReachGetsItsShareLater() {
+        prober.answers.put("b", Availability.SILENT);
+        takeShards(6);
+        assertThat(heirs()).isEmpty();
+
+        planFor(20);
+        assertThat(heirs()).containsOnly(incarnation("b"));
+    }
+
+    @Test
+    void aPreferredMemberPreemptsOnlyOnceItAnswers() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
+        amend("b", new Command.Amendment.Described(Map.of(LeadPriority.KEY, "10")));
+        planFor(28);
+        prober.answers.put("b", Availability.SILENT);
+        planFor(9);
+        prober.reported.add("b");
+        planFor(100);
+        assertThat(cluster.member(PAYMENTS, "a").eligibility().yields()).isFalse();
+
+        prober.answers.clear();
+        prober.reported.clear();
+        planFor(33);
+        assertThat(cluster.member(PAYMENTS, "a").eligibility().yields()).isTrue();
+    }
+
+    @Test
+    void aMemberWithThreeSeatsIsReportedWhileTwoOfThemAsk() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, new GroupPolicy(1_000, 3, 10, GroupPolicy.Seats.THREE)));
+        ReportedMembers reported = new ReportedMembers();
+        reported.asked(new PeerMessage.Questions("node-1", List.of(question("a"))), cluster.state(), 0);
+        assertThat(reported.contains(incarnation("a"), 0)).isFalse();
+
+        reported.asked(new PeerMessage.Questions("node-2", List.of(question("a"))), cluster.state(), SECOND);
+        assertThat(reported.contains(incarnation("a"), SECOND)).isTrue();
+        assertThat(reported.contains(incarnation("a"), 3 * SECOND)).isFalse();
+    }
+
+    private void takeShards(int capacity) {
+        cluster.apply(new Command.PutShards(PAYMENTS, 6));
+        List.of("a", "b", "c")
+                .forEach(id ->
+                        cluster.apply(new Command.ReportShards(PAYMENTS, id, incarnation(id), capacity, List.of())));
+        planFor(3);
+    }
+
+    private void planFor(int seconds) {
+        for (int step = 0; step < 4 * seconds; step++) {
+            nowNanos += SECOND / 4;
+            cluster.state()
+                    .shards(PAYMENTS)
+                    .ifPresent(map -> cluster.apply(new Command.MoveShards(PAYMENTS, shards.plan(map, nowNanos))));
+            lead.plan(cluster.state().view(PAYMENTS).orElseThrow(), nowNanos).ifPresent(cluster::apply);
+            prober.deliver();
+        }
+    }
+
+    private List<Long> heirs() {
+        return IntStream.range(0, 6)
+                .mapToObj(cluster.state().shards(PAYMENTS).orElseThrow()::heir)
+                .filter(heir -> heir != 0)
+                .toList();
+    }
+
+    private void says(String memberId, Availability availability) {
+        prober.answers.put(memberId, availability);
+        var _ = succession.disconnected(Map.of(question(memberId), availability), replaceable::add);
+        prober.deliver();
+    }
+
+    private void amend(String memberId, Command.Amendment amendment) {
+        cluster.apply(new Command.Amend(PAYMENTS, memberId, OptionalLong.empty(), List.of(amendment)));
+    }
+
+    private List<String> standbys() {
+        return cluster.state().standbys(PAYMENTS, 1_000).stream()
+                .map(Member::memberId)
+                .toList();
+    }
+
+    private long incarnation(String memberId) {
+        return cluster.member(PAYMENTS, memberId).incarnation();
+    }
+
+    private PeerMessage.Question question(String memberId) {
+        return new PeerMessage.Question(PAYMENTS, memberId, incarnation(memberId), 1);
+    }
+
+    @Override
+    public <T> T read(Function<MembershipState, T> reader) {
+        return reader.apply(cluster.state());
+    }
+
+    @Override
+    public void propose(Command command, Runnable done) {
+        cluster.apply(command);
+        done.run();
+    }
+}

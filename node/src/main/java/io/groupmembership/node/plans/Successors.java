@@ -1,0 +1,81 @@
+package io.groupmembership.node.plans;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Request;
+import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.recent.MissedHeartbeats;
+import jakarta.annotation.PreDestroy;
+import jakarta.inject.Singleton;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs {@link Succession} on a thread of its own. If too much waits, it drops tasks: monitors repeat their reports. */
+@Singleton
+public class Successors implements Succession.Log, AutoCloseable {
+
+    private static final int MAX_WAITING = 4_096;
+
+    /** A handover goes ahead after this time, whoever is next. */
+    private static final long HANDOVER_TIMEOUT_MILLIS = 1_800;
+
+    private final Replica replica;
+    private final Succession succession;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            Thread.ofPlatform().daemon().name("succession").factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    public Successors(Replica replica, MissedHeartbeats missed) {
+        this.replica = replica;
+        succession = new Succession(this, missed.prober(thread));
+    }
+
+    /** Completes when this member may give up the lead or leave: at once, unless it leads. Never fails. */
+    public CompletableFuture<Boolean> beforeHandover(GroupKey group, long incarnation) {
+        Function<MembershipState, Boolean> mustWait = state -> Succession.precedesHandover(state, group, incarnation);
+        if (!replica.readAtOnce(mustWait).orElse(true)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        thread.execute(() -> {
+            if (read(mustWait)) {
+                succession.prepare(group, ready::complete);
+            } else {
+                ready.complete(true);
+            }
+        });
+        return ready.completeOnTimeout(false, HANDOVER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public void run(Consumer<Succession> task) {
+        thread.execute(() -> task.accept(succession));
+    }
+
+    @Override
+    public <T> T read(Function<MembershipState, T> reader) {
+        return replica.read(reader);
+    }
+
+    @Override
+    public void propose(Command command, Runnable done) {
+        var _ = replica.submit(new Request(Optional.empty(), command)).whenCompleteAsync((_, _) -> done.run(), thread);
+    }
+
+    @Override
+    @PreDestroy
+    public void close() {
+        thread.shutdownNow();
+    }
+}

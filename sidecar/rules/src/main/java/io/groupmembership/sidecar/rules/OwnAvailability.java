@@ -1,0 +1,66 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.heartbeat.Availability;
+import io.groupmembership.protocol.lease.Candidacy;
+import java.time.Duration;
+
+/**
+ * Decides what the agent's heartbeats say about its ability to work.
+ *
+ * <p>The agent is disconnected if it has no working stream, or can't deliver the request that hands its work on. It is
+ * also stalled if its application waits for the lead or for shards, and the end of the lease would stop nothing. Only the
+ * nodes know whether it holds work that another member could do, so they decide what follows.
+ */
+public final class OwnAvailability {
+
+    /** An application that polls asks at least once in each promise. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
+
+    private final AgentState agent;
+    private long pollsUntilNanos;
+
+    OwnAvailability(AgentState agent) {
+        this.agent = agent;
+        pollsUntilNanos = agent.agenda.now();
+    }
+
+    /** The application has asked whether it leads. */
+    void askedAboutLead() {
+        pollsUntilNanos = agent.agenda.after(POLL_TIMEOUT);
+    }
+
+    public Availability now() {
+        if (agent.commands().endRequest.isPresent()) {
+            return Availability.STOPPING;
+        }
+        if (isConnected()) {
+            return Availability.AVAILABLE;
+        }
+        boolean wantsLead = agent.settings.whileLeader().isPresent()
+                || agent.readers().isAnyConnected()
+                || pollsUntilNanos - agent.agenda.now() > 0;
+        if (runsWork() || (wantsLead && agent.candidacy().leads())) {
+            return Availability.DISCONNECTED;
+        }
+        if (wantsLead) {
+            return Availability.WAITS_FOR_LEAD;
+        }
+        return agent.shards().wasAsked() ? Availability.WAITS_FOR_SHARDS : Availability.DISCONNECTED;
+    }
+
+    /** A failed request for more work does not count: the nodes refuse those while Kubernetes' API server is down. */
+    private boolean isConnected() {
+        return agent.life().following().filter(Following::isConnected).isPresent()
+                && !agent.life().lead().hasFailed(step -> step instanceof Candidacy.Step.GiveUp)
+                && !agent.shards()
+                        .reports()
+                        .hasFailed(report -> !report.released().isEmpty());
+    }
+
+    private boolean runsWork() {
+        boolean commandNeedsLease = agent.settings.hasDeadlines() || agent.settings.onFence() != OnFence.NOTIFY;
+        return (commandNeedsLease && !agent.commands().runs.isEmpty())
+                || agent.readers().goodbye(false) != Candidacy.Goodbye.LEAVE
+                || agent.shards().isInUse();
+    }
+}
