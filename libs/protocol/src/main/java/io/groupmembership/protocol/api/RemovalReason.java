@@ -5,6 +5,9 @@ import java.util.Set;
 
 /** Explains why a membership ended, in a phrase for people that follows the member's name and a colon. */
 public final class RemovalReason {
+    /** The result of a monitor's probe if the member has lost its lease because it could not start its work. */
+    public static final String STALLED = "answers, but can't work: its agent can't use the nodes' API";
+
     private static final Set<String> PATHS_TO_MEMBER = Set.of("udp", "tcp", "http");
     private static final String REACHED = "reached";
 
@@ -46,6 +49,9 @@ public final class RemovalReason {
         for (Removal.Probe probe : removal.probes()) {
             if (probe.path().equals("agent")) {
                 return "its agent was killed, and nothing relied on its lease any more";
+            }
+            if (probe.result().equals(STALLED)) {
+                return "its agent could not use the nodes' API, so it could not do work that another member could do";
             }
             if (probe.path().equals("person")) {
                 return probe.by() + " declared it dead";

@@ -95,6 +95,13 @@ public class Succession {
     }
 
     private static Optional<Command> passOver(MembershipState state, GroupKey group, long token, Member heir) {
+        // the oldest agents never ask for a new token, so they would not lead again
+        if (state.standbys(group, Command.MoveLead.MAX_PASSED).stream()
+                .anyMatch(one -> one.leadOrder() < heir.leadOrder()
+                        && one.hasLease()
+                        && !one.spec().countsSeats())) {
+            return Optional.empty();
+        }
         // while the leader yields, only another request to yield changes the line
         return state.leader(group)
                 .filter(leader -> leader.leadOrder() == token && state.level().includes(FormatLevel.SEAT_MOVES))

@@ -4,6 +4,7 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.Evidence.Probe;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.api.RemovalReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +33,7 @@ record MonitorEvidence(String nodeId, int monitored, int silent) {
         if (watch.isRevoked() && (watch.reason() != LeaveReason.CRASHED || watch.missed() == 0)) {
             probes.add(new Probe(nodeId, "lease", "waited for the revoked lease to expire"));
         } else if (watch.ignoresAcks(nowNanos)) {
-            probes.add(new Probe(
-                    nodeId,
-                    watch.member().mode().word(),
-                    "answers, but can't work: its agent can't use the nodes' API"));
+            probes.add(new Probe(nodeId, watch.member().mode().word(), RemovalReason.STALLED));
         } else if (watch.slowNanos() > 0) {
             String result = "answers take " + millis(watch.slowNanos()) + " ms, too long for the lease";
             probes.add(new Probe(nodeId, watch.member().mode().word(), result));

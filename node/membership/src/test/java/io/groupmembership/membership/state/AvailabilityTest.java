@@ -56,6 +56,17 @@ class AvailabilityTest implements Succession.Log {
     }
 
     @Test
+    void anAgentThatMayNeverAskForANewTokenKeepsItsPlace() {
+        cluster.in(PAYMENTS, TestCluster.agent("old", 1));
+        cluster.in(PAYMENTS, TestCluster.current("d", 1));
+        prober.reported.addAll(List.of("b", "c", "old"));
+        succession.prepare(PAYMENTS, _ -> {});
+        prober.deliver();
+
+        assertThat(standbys()).contains("old");
+    }
+
+    @Test
     void aSilentStandbyKeepsItsPlaceUnlessTheGroupOutlastsOutages() {
         prober.reported.add("b");
         succession.silent(List.of(question("b")));
