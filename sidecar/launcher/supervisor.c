@@ -1,4 +1,4 @@
-// Outlives an agent that runs commands, and has the member leave if the agent is killed.
+// Outlives an agent that runs commands, and has the member leave if the agent is killed or could not leave.
 //
 // 1. The agent and its launchers share one open file, the record, and with it a lock. So the supervisor gets that lock
 //    only when all of them have ended. A frozen agent keeps it.
@@ -22,7 +22,7 @@
 struct record {
     _Atomic int64_t runs;
     // all zeros until the member has joined
-    char promised[32];
+    char promised[40];
     // the program and its arguments, each with a zero at its end
     char command[];
 };

@@ -27,7 +27,9 @@ record Agent(StatusBoard board, Launch launch, Optional<Supervisor> supervisor, 
                 switch (board.await(agent -> agent.commands().next())) {
                     case Commands.Order.Start start -> start(start);
                     case Commands.Order.Exit exit -> {
-                        supervisor.ifPresent(Supervisor::dismiss);
+                        if (!board.apply(agent -> agent.goodbyes().isLeftToSupervisor())) {
+                            supervisor.ifPresent(Supervisor::dismiss);
+                        }
                         return exit.code();
                     }
                 }

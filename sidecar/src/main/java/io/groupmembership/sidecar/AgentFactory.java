@@ -136,18 +136,25 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
         }
     }
 
-    /** What the supervisor runs after the agent has been killed. */
-    int sayGoodbye(InputStream record) throws InterruptedException {
-        Optional<String> failure;
+    /** What the supervisor runs after the agent has been killed, or has exited without a goodbye. */
+    int sayGoodbye(InputStream record, Worker.Step closeOutput) throws InterruptedException {
+        Promised promised;
         try {
-            Promised promised = PromiseFile.read(record).orElseThrow(() -> new IOException("it is not for people"));
-            failure = new LateGoodbyeCall(nodes, path()).sendAfter(promised, BootClock.system());
+            promised = PromiseFile.read(record).orElseThrow(() -> new IOException("it is not for people"));
         } catch (IOException e) {
-            failure = Optional.of(Supervisor.GOODBYE + ": " + ErrorLines.describe(e));
+            errors.say(Supervisor.GOODBYE + ": " + ErrorLines.describe(e));
+            return ExitCode.REFUSED;
         }
-        errors.say(failure.orElse("the agent of " + options.memberName()
-                + " was killed. Its commands have ended, so the member is removed"));
-        return failure.isEmpty() ? ExitCode.LEFT : ExitCode.REFUSED;
+        LateGoodbyeCall call = new LateGoodbyeCall(nodes, path());
+        Optional<String> failure = call.sendAfter(promised, BootClock.system());
+        errors.say(failure.map(why -> why + ". Retrying in the background until the lease ends")
+                .orElse("the agent of " + options.memberName()
+                        + " was killed, or could not leave. Its commands have ended, so the member is removed"));
+        // a program that reads the agent's output must not have to wait for the nodes
+        closeOutput.run();
+        return failure.isEmpty() || call.sendThroughOutage(promised, BootClock.system())
+                ? ExitCode.LEFT
+                : ExitCode.REFUSED;
     }
 
     Launch launch() {

@@ -89,7 +89,10 @@ public final class Main {
         StatusBoard board = new StatusBoard(options, parts, lines::say, errors, BootClock.system());
         AgentFactory member = new AgentFactory(options, errors, nodes, board);
         if (saysGoodbye) {
-            return member.sayGoodbye(System.in);
+            return member.sayGoodbye(System.in, () -> {
+                lines.awaitWritten(OutputLines.LIMIT);
+                System.err.close();
+            });
         }
         if (options.joinsOnceOnly()) {
             return member.joinOnce(out);

@@ -13,6 +13,7 @@ import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,24 @@ class SeatsApiTest {
         join("more", current()).statusCode(201);
         putPolicy(Map.of("intervalMillis", 100, "misses", 4)).statusCode(507);
         policy().body("intervalMillis", equalTo(200));
+    }
+
+    @Test
+    void anAgentThatRepeatsItsKeyJoinsOnceThereIsRoom() {
+        putPolicy(Map.of("intervalMillis", 100, "misses", 4));
+        joinMany("m", 200);
+        Map<String, Object> joiner = joiner("more", current());
+        Supplier<ValidatableResponse> join = () -> given().header("Idempotency-Key", "same")
+                .contentType("application/json")
+                .body(joiner)
+                .post(path + "/members")
+                .then();
+        join.get().statusCode(507);
+
+        putPolicy(Map.of("intervalMillis", 200, "misses", 4)).statusCode(200);
+
+        Object incarnation = join.get().statusCode(201).extract().path("incarnation");
+        join.get().statusCode(200).body("incarnation", equalTo(incarnation));
     }
 
     @Test

@@ -86,10 +86,11 @@ final class JoinCalls {
         }
     }
 
-    /** Ignores the answer. Thread-safe. */
+    /** Only the status of the answer counts. Thread-safe. */
     void repeat(Joining.Request join) {
         try (HttpCall call = nodes.call(nodes.current())) {
             call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_LIMIT, ATTEMPT_LIMIT);
+            board.tell(agent -> agent.podApplication().checked(call.status()));
         } catch (IOException e) {
             // it is repeated as long as there is a reason
         }

@@ -16,16 +16,33 @@ public record LateGoodbyeCall(NodeList nodes, GroupPath path) {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration OUTAGE_PAUSE = Duration.ofSeconds(1);
+
+    /** No lease is longer. The record of an agent that was started before an upgrade has no valid end. */
+    private static final Duration LONGEST_LEASE = Duration.ofMinutes(10);
 
     /** For the supervisor: waits for the promises, and tries for a few seconds. Returns why it has failed. */
     public Optional<String> sendAfter(Promised promised, LeaseClock clock) throws InterruptedException {
         while (clock.nanos() - promised.untilNanos() < 0) {
             clock.sleepUntil(promised.untilNanos());
         }
-        long limitNanos = clock.nanos() + LIMIT.toNanos();
+        return sendUntil(promised, clock.nanos() + LIMIT.toNanos(), PAUSE, clock);
+    }
+
+    /** If that has failed: keeps trying until the granted lease is over. Returns whether a node has taken it. */
+    public boolean sendThroughOutage(Promised promised, LeaseClock clock) throws InterruptedException {
+        long leftNanos = promised.grantedUntilNanos() - clock.nanos();
+        return leftNanos > 0
+                && leftNanos < LONGEST_LEASE.toNanos()
+                && sendUntil(promised, promised.grantedUntilNanos(), OUTAGE_PAUSE, clock)
+                        .isEmpty();
+    }
+
+    private Optional<String> sendUntil(Promised promised, long limitNanos, Duration pause, LeaseClock clock)
+            throws InterruptedException {
         Optional<String> failure = send(promised);
         while (failure.isPresent() && clock.nanos() - limitNanos < 0) {
-            Thread.sleep(PAUSE);
+            Thread.sleep(pause);
             failure = send(promised);
         }
         return failure;

@@ -15,7 +15,7 @@ import java.util.UUID;
  */
 public final class PromiseFile {
     /** The supervisor's command follows. */
-    public static final int BYTES = 40;
+    public static final int BYTES = 48;
 
     private static final int OFFSET = 8;
 
@@ -40,7 +40,8 @@ public final class PromiseFile {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(record).position(OFFSET);
-        return Optional.of(new Promised(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong()));
+        return Optional.of(
+                new Promised(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
     }
 
     /** False if another agent lives and has it. The lock lasts until this process ends. */
@@ -56,6 +57,7 @@ public final class PromiseFile {
                 .putLong(promised.instance().getLeastSignificantBits())
                 .putLong(promised.incarnation())
                 .putLong(promised.untilNanos())
+                .putLong(promised.grantedUntilNanos())
                 .array());
     }
 }

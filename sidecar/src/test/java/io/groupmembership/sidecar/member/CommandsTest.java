@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Commands;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.GroupEvent;
 import io.groupmembership.sidecar.rules.Leaving;
 import io.groupmembership.sidecar.rules.PerShard;
 import io.groupmembership.sidecar.rules.Run;
 import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.StopMethod;
 import io.groupmembership.sidecar.rules.WhileLeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +46,7 @@ class CommandsTest {
     private final List<Leaving.Request> goodbyes = new ArrayList<>();
     private StatusBoard board = settings.board(clock);
     private long position = 1;
+    private int goodbyeStatus = 200;
     private OptionalInt exitCode = OptionalInt.empty();
 
     /** What a launcher was told. */
@@ -152,7 +157,7 @@ class CommandsTest {
         switch (agent.life().next().orElse(null)) {
             case Errand.SayGoodbye goodbye -> {
                 goodbyes.add(goodbye.request());
-                boolean _ = goodbye.leaving().answered(200, "");
+                boolean _ = goodbye.leaving().answered(goodbyeStatus, "");
             }
             case Errand.Follow follow -> {
                 boolean _ = follow.following().ended(200, Optional.empty());
@@ -208,6 +213,66 @@ class CommandsTest {
 
         assertThat(exitCode).hasValue(expected);
         assertThat(goodbyes).extracting(Leaving.Request::kind).containsExactly(Leaving.Kind.LEAVE);
+    }
+
+    private Started runningWithLongLease(String mode) {
+        Started run = running(mode);
+        StatusBoardAccess.view(board, 4, true, new GroupEvent.Lead(false, true, 17, false, true, false));
+        StatusBoardAccess.confirmed(
+                board, 17, clock.nanos() + Duration.ofSeconds(125).toNanos(), DatagramPath.UDP);
+        return run;
+    }
+
+    @Test
+    void theLeadStaysUntilTheStopCommandHasSucceeded() {
+        settings.stop = new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.of("demote"), false);
+        Started run = runningWithLongLease("leader");
+        StatusBoardAccess.view(board, 5, true, new GroupEvent.Lead(false, true, 17, false, true, true));
+        settle();
+        pass(Duration.ofSeconds(20));
+        assertThat(StatusBoardAccess.next(board)).isEqualTo(new Candidacy.Step.Nothing());
+
+        run.ends(0);
+
+        assertThat(StatusBoardAccess.next(board)).isEqualTo(new Candidacy.Step.GiveUp(17));
+    }
+
+    @Test
+    void aStoppingAgentReleasesEachShardThatHasStoppedAndTakesNoMore() {
+        running("shards");
+        list(2, new Grant(0, 40), new Grant(1, 40), new Grant(2, 40));
+        signal(Signal.TERM);
+
+        runs.get(0).reports(before -> before.ended(0, Optional.of("the stop command has failed")));
+        runs.get(1).ends(0);
+
+        var report = board.apply(agent -> agent.shards().reports().next())
+                .orElseThrow()
+                .content();
+        assertThat(report.capacity()).isZero();
+        assertThat(report.released()).containsExactly(new Grant(1, 40));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leader, nodes", "member, nodes", "leader, lease", "leader, TERM", "member, INT"})
+    void afterItsCommandTheAgentWaitsForTheNodesTheEndOfTheLeaseOrASignal(String mode, String end) {
+        goodbyeStatus = 0;
+        runningWithLongLease(mode).ends(9);
+        pass(Duration.ofSeconds(100));
+        assertThat(exitCode).isEmpty();
+
+        switch (end) {
+            case "nodes" -> {
+                goodbyeStatus = 200;
+                pass(Duration.ofSeconds(1));
+            }
+            case "lease" -> pass(Duration.ofSeconds(25));
+            default -> signal(Signal.valueOf(end));
+        }
+
+        assertThat(exitCode).hasValue(9);
+        boolean supervisorStays = board.apply(agent -> agent.goodbyes().isLeftToSupervisor());
+        assertThat(supervisorStays).isEqualTo(end.equals("TERM") || end.equals("INT"));
     }
 
     @ParameterizedTest

@@ -14,9 +14,9 @@ import java.util.Set;
  *       {@link Promises}.
  *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
  *       request that names the token does no harm.
- *   <li>It gives up a retired token, or says goodbye, only when no promise is left. Until then, a promise can be
- *       prolonged for a command that is shutting down.
- *   <li>A member without a token that is not held back asks for a new one.
+ *   <li>It gives up a retired token, or says goodbye, only when no promise is left and the run of its own command is
+ *       over. Until then, a promise can be prolonged for a pod's command that is shutting down.
+ *   <li>A member without a token that is not held back asks for a new one. A missing application holds it back too.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
  *       has seen, and tokens that others have used.
  *   <li>An agent that checks its application reports the result until a view shows it. The {@link Role} says what that
@@ -80,6 +80,8 @@ public class Candidacy {
     private boolean drained;
     private boolean listedAsReady;
     private boolean passes;
+    private boolean commandRuns;
+    private boolean lacksApplication;
     private OptionalLong pauseEndsNanos = OptionalLong.empty();
 
     /** Without a check. */
@@ -110,7 +112,7 @@ public class Candidacy {
         heldBack = isHeldBack;
         order = newOrder;
         token = Math.max(token, newOrder);
-        if (isHeldBack || newOrder == 0) {
+        if (isHeldBack || newOrder == 0 || lacksApplication) {
             retired = token;
         }
     }
@@ -130,6 +132,12 @@ public class Candidacy {
 
     public void checked(boolean isPassing) {
         passes = isPassing;
+    }
+
+    /** While no process could use the lead, the member retires each token, and asks for no other. */
+    public void lacksApplication(boolean lacks) {
+        lacksApplication = lacks;
+        retired = lacks ? token : retired;
     }
 
     /** Whether the member should get work, provided that its lease is valid. */
@@ -152,6 +160,11 @@ public class Candidacy {
     /** Whether the agent must join again, as a new instance. */
     public boolean isVoid() {
         return voided;
+    }
+
+    /** The agent's own command holds the lead until its stop command has succeeded, however long that takes. */
+    public void commandRuns(boolean runs) {
+        commandRuns = runs;
     }
 
     /** Call this before a reader is told that the member leads until the end of its lease. */
@@ -221,14 +234,14 @@ public class Candidacy {
     }
 
     private Step nextAboutLead(long nowNanos) {
-        if (order == 0 && heldBack) {
+        if (order == 0 && (heldBack || lacksApplication)) {
             return new Step.Nothing();
         }
         if (order == 0) {
             long pauseNanos = pauseEndsNanos.orElse(nowNanos) - nowNanos;
             return pauseNanos > 0 ? new Step.Wait(pauseNanos) : new Step.AskForToken();
         }
-        if (order > retired) {
+        if (order > retired || commandRuns) {
             return new Step.Nothing();
         }
         long leftNanos = promises.leftNanos(nowNanos);
@@ -249,6 +262,9 @@ public class Candidacy {
     public Goodbye goodbye(boolean applicationEnded, Set<String> connected, long nowNanos) {
         if (applicationEnded) {
             applicationEnded(connected);
+        }
+        if (commandRuns) {
+            return Goodbye.REVOKE;
         }
         if (promises.leftNanos(nowNanos) == 0) {
             return Goodbye.LEAVE;

@@ -11,6 +11,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Plans the moves of one group's shards, on the Raft leader.
@@ -62,14 +64,19 @@ public class ShardPlanner {
         boolean isAtRest = moves.isEmpty() && map.summary().recalled() == 0;
         if (!isAtRest) {
             // this also probes heirs that are reported, because they may have recovered
-            boolean _ = areAvailable(moves, takers, nowNanos);
+            boolean _ = areAvailable(
+                    LongStream.concat(
+                            heirsOf(moves),
+                            IntStream.range(0, map.summary().count()).mapToLong(map::heir)),
+                    takers,
+                    nowNanos);
             Set<Long> unavailable = takers.stream()
                     .map(ShardSummary.Taker::member)
                     .filter(member -> heirs.isKnownUnavailable(member, nowNanos))
                     .map(Member::incarnation)
                     .collect(Collectors.toSet());
             moves = unavailable.isEmpty() ? moves : planWithout.apply(unavailable);
-            if (!areAvailable(moves, takers, nowNanos)) {
+            if (!areAvailable(heirsOf(moves), takers, nowNanos)) {
                 lastMoves = isDue(nowNanos) ? List.of() : lastMoves;
                 dueNanos = OptionalLong.of(nowNanos + REPEAT_NANOS);
                 return List.of();
@@ -84,9 +91,13 @@ public class ShardPlanner {
         return moves;
     }
 
-    /** Checks all heirs of these moves at once. */
-    private boolean areAvailable(List<Command.Move> moves, List<ShardSummary.Taker> takers, long nowNanos) {
-        Set<Long> wanted = moves.stream().map(Command.Move::heir).collect(Collectors.toSet());
+    private static LongStream heirsOf(List<Command.Move> moves) {
+        return moves.stream().mapToLong(Command.Move::heir);
+    }
+
+    /** Checks all of these at once. */
+    private boolean areAvailable(LongStream incarnations, List<ShardSummary.Taker> takers, long nowNanos) {
+        Set<Long> wanted = incarnations.boxed().collect(Collectors.toSet());
         boolean all = true;
         for (ShardSummary.Taker taker : takers) {
             all &= !wanted.contains(taker.member().incarnation())

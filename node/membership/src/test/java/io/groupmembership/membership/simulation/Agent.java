@@ -3,6 +3,7 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.JoinRetry;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.Limits;
@@ -56,6 +57,14 @@ class Agent extends Client implements Life.Links, Remarks {
     /** Whether it knows outages, late goodbyes and lasting drains. Only plans with those have such agents. */
     final boolean isCurrent;
 
+    /** Whether it behaves like an agent of 0.3.0 in a plan for liveness. */
+    final boolean isReleased;
+
+    final Parts rules;
+
+    /** Whether nobody can vouch that its work has ended: its machine is lost, or a stop command has failed. */
+    boolean needsItsLease;
+
     /** As in the last event that said so. */
     boolean wasToldDrained;
 
@@ -96,9 +105,13 @@ class Agent extends Client implements Life.Links, Remarks {
         this.simulation = simulation;
         this.world = simulation.world;
         options = AgentOptions.draw(simulation, this, ofPod.isPresent());
-        isCurrent = simulation.plan.outlasts()
-                && simulation.releases == Simulation.Releases.CURRENT
-                && (simulation.isCalm() || new SplittableRandom(number + 5).nextInt(6) > 0);
+        isReleased = simulation.plan.checksLiveness()
+                && new SplittableRandom(simulation.plan.seed() + memberId.hashCode()).nextInt(6) == 0;
+        rules = isReleased ? ReleasedRules.ALL : simulation.parts;
+        isCurrent = simulation.plan.checksLiveness()
+                || (simulation.plan.outlasts()
+                        && simulation.releases == Simulation.Releases.CURRENT
+                        && (simulation.isCalm() || new SplittableRandom(number + 5).nextInt(6) > 0));
         outliver = new Outliver(simulation, this);
         state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
         calls = new AgentCalls(simulation, this);
@@ -116,12 +129,14 @@ class Agent extends Client implements Life.Links, Remarks {
 
             @Override
             protected Candidacy candidacy(long incarnation, Candidacy.Role role) {
-                return simulation.newCandidacy(incarnation, role, Agent.this::clockNow);
+                return isReleased
+                        ? rules.checkedCandidacy(incarnation, role)
+                        : simulation.newCandidacy(incarnation, role, Agent.this::clockNow);
             }
 
             @Override
             protected Ownership ownership(long nowNanos) {
-                return simulation.parts.ownership(nowNanos);
+                return rules.ownership(nowNanos);
             }
 
             @Override
@@ -137,7 +152,7 @@ class Agent extends Client implements Life.Links, Remarks {
             @Override
             protected OwnLease lease() {
                 return isCurrent
-                        ? simulation.parts.ownLease()
+                        ? rules.ownLease()
                         : new OwnLease() {
                             @Override
                             protected void listed(boolean groupOutlasts, boolean isRevoked) {}
@@ -146,7 +161,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
             @Override
             protected LateGoodbyes goodbyes(AgentState agent) {
-                return simulation.parts.lateGoodbyes(agent);
+                return rules.lateGoodbyes(agent);
             }
 
             @Override
@@ -165,8 +180,9 @@ class Agent extends Client implements Life.Links, Remarks {
             applications.add(new Application(simulation, this, kinds.get(random.nextInt(3)), true));
         }
         // a supervisor waits for such a reader, which would hide what else it must wait for
-        boolean hasReader = options.hasDeadlines() && !simulation.plan.outlasts();
-        if (hasReader || random.nextInt(3) == 0) {
+        boolean hasReader = options.hasDeadlines() && !simulation.plan.hasAllFeatures();
+        // in a plan for liveness, a second reader would hide that the program does not run
+        if (hasReader || (random.nextInt(3) == 0 && !simulation.plan.checksLiveness())) {
             Application.Kind kind = kinds.get(random.nextInt(options.hasCommand() ? 1 : 0, 3));
             applications.add(new Application(simulation, this, kind, options.isPod()));
         }
@@ -270,6 +286,9 @@ class Agent extends Client implements Life.Links, Remarks {
     public void say(String text) {
         world.tell(() -> name() + ": " + text);
         fencedNanos = text.startsWith("fenced ") ? clockNow() : fencedNanos;
+        if (text.startsWith("fenced ") || text.startsWith("stopping the command, because")) {
+            simulation.liveness.ifPresent(liveness -> liveness.harm.leaseRanOut(this));
+        }
         if (state.leaseEnd().filter(endNanos -> endNanos - clockNow() <= 0).isPresent()) {
             throw new Violation("output: " + name() + " says '" + text + "' before it says that it is fenced");
         }
@@ -308,9 +327,25 @@ class Agent extends Client implements Life.Links, Remarks {
         };
     }
 
+    /** Whether a node can check its right to this request. */
+    boolean isAuthorized(Node node, Command command) {
+        return true;
+    }
+
     /** What a node does with a request of this agent. */
     void serve(Node node, Command command, Consumer<Optional<Result>> answer) {
-        simulation.raft.propose(node, command, result -> answer.accept(Optional.of(result)));
+        simulation.raft.propose(node, command, result -> {
+            // current agents must do without this, as they do on older nodes
+            if (isReleased
+                    && simulation.parts.nodesRetryJoins()
+                    && command instanceof Command.Join join
+                    && JoinRetry.isNeeded(join, result)) {
+                simulation.raft.propose(
+                        node, new Command.Join(group, join.joiners()), again -> answer.accept(Optional.of(again)));
+            } else {
+                answer.accept(Optional.of(result));
+            }
+        });
     }
 
     @Override
@@ -332,7 +367,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     Availability availability() {
-        if (!isCurrent) {
+        if (!isCurrent || isReleased) {
             return Availability.AVAILABLE;
         }
         tell(_ -> {});
@@ -414,6 +449,14 @@ class Agent extends Client implements Life.Links, Remarks {
         workers.forEach(ShardWorker::die);
     }
 
+    boolean takesTheLead() {
+        return options.whileLeader().isPresent() || !applications.isEmpty();
+    }
+
+    boolean isHealthy() {
+        return healthy;
+    }
+
     void setHealthy(boolean isHealthy) {
         healthy = isHealthy;
     }
@@ -433,7 +476,9 @@ class Agent extends Client implements Life.Links, Remarks {
             case Commands.Order.Start start -> launch(start);
             case Commands.Order.Exit exit -> {
                 world.tell(() -> name() + " exits with " + exit.code());
-                outliver.die();
+                if (!state.goodbyes().isLeftToSupervisor()) {
+                    outliver.die();
+                }
                 die();
             }
         }
@@ -460,6 +505,7 @@ class Agent extends Client implements Life.Links, Remarks {
                     Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD"))), token);
             int count =
                     Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD_COUNT")));
+            launcher.job = grant.shard();
             workers.getFirst().begin(grant, count, Long.MAX_VALUE);
             launcher.whenEnded(() -> workers.getFirst().work.remove(grant));
             if (isBroken) {
@@ -487,7 +533,7 @@ class Agent extends Client implements Life.Links, Remarks {
     void die() {
         boolean wasAlive = alive;
         super.die();
-        if (wasAlive && simulation.plan.outlasts()) {
+        if (wasAlive && simulation.plan.hasAllFeatures()) {
             List.copyOf(launchers).forEach(Launcher::agentIsGone);
             outliver.look();
         }

@@ -15,6 +15,7 @@ import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.GroupEvent;
 import io.groupmembership.sidecar.rules.Joining;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
+import io.groupmembership.sidecar.rules.Leaving;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Repeated;
 import io.groupmembership.sidecar.rules.Self;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,6 +43,7 @@ final class AgentCalls {
     private static final int NOT_YET = 425;
 
     private static final int UNAVAILABLE = 503;
+    private static final int FULL = 507;
 
     /** @param status 0 if no answer came */
     private record Reply(int status, Optional<Result> result, boolean wasConnected) {}
@@ -73,13 +76,18 @@ final class AgentCalls {
         listed = node;
     }
 
-    private Node anyNode() {
-        return simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
+    Node node() {
+        return node;
+    }
+
+    Node anyNode() {
+        return agent.host.onlyNode.orElseGet(() ->
+                simulation.nodes().get(world.random.nextInt(simulation.nodes().size())));
     }
 
     private void tryAnotherIf(boolean failed, Node at) {
         List<Node> nodes = simulation.nodes();
-        if (failed && at.equals(node) && nodes.size() > 1) {
+        if (failed && at.equals(node) && nodes.size() > 1 && agent.host.onlyNode.isEmpty()) {
             node = nodes.get((at.place + 1 + world.random.nextInt(nodes.size() - 1)) % nodes.size());
         }
     }
@@ -126,7 +134,10 @@ final class AgentCalls {
      */
     private Runnable call(Command command, long limitNanos, Predicate<Reply> taker) {
         Node at = node;
-        boolean connects = at.alive && world.reaches(agent.place, at.place) && world.reaches(at.place, agent.place);
+        boolean connects = at.alive
+                && agent.host.sendsRequests()
+                && world.reaches(agent.place, at.place)
+                && world.reaches(at.place, agent.place);
         AtomicBoolean over = new AtomicBoolean();
         Consumer<Reply> finish = reply -> {
             if (!over.getAndSet(true)) {
@@ -134,7 +145,8 @@ final class AgentCalls {
             }
         };
         Runnable fail = () -> finish.accept(new Reply(0, Optional.empty(), connects));
-        world.timer(agent, world.now() + (connects ? limitNanos : Math.min(limitNanos, CONNECT_NANOS)), fail);
+        long connectNanos = agent.host.http == Host.Http.REFUSED ? World.MILLI : CONNECT_NANOS;
+        world.timer(agent, world.now() + (connects ? limitNanos : Math.min(limitNanos, connectNanos)), fail);
         if (connects) {
             deliver(at, command, reply -> world.message(at.place, agent.place, agent, () -> finish.accept(reply)));
         }
@@ -142,8 +154,11 @@ final class AgentCalls {
     }
 
     private void deliver(Node at, Command command, Consumer<Reply> back) {
+        if (!agent.host.sendsRequests()) {
+            return;
+        }
         world.message(agent.place, at.place, at, () -> {
-            if (at.accepts(command)) {
+            if (at.accepts(command) && agent.isAuthorized(at, command)) {
                 at.availability.beforeHandover(
                         command,
                         () -> agent.serve(
@@ -225,11 +240,22 @@ final class AgentCalls {
     }
 
     void repeat(Joining.Request join) {
-        deliver(node, command(join), _ -> {});
+        deliver(
+                node,
+                command(join),
+                reply -> agent.tellIn(
+                        World.MILLI, state -> state.podApplication().checked(reply.status)));
     }
 
     private void join(Joining joining, Joining.Request request) {
-        agent.state.life().lane().abortsBy(call(command(request), JOIN_NANOS, reply -> {
+        Command command = command(request);
+        if (simulation.plan.checksLiveness()) {
+            UUID key = UUID.fromString(request.key());
+            simulation.log.setKey(
+                    command,
+                    new Request.IdempotencyKey(key.getMostSignificantBits(), key.getLeastSignificantBits(), 0));
+        }
+        agent.state.life().lane().abortsBy(call(command, JOIN_NANOS, reply -> {
             if (reply.status == 0) {
                 return joining.unanswered("no answer", reply.wasConnected);
             }
@@ -246,6 +272,9 @@ final class AgentCalls {
                 when no.reason() == Result.Refusal.OTHER_INSTANCE -> refuse(joining, 409, no.number());
                 case Result.Refused no
                 when no.reason() == Result.Refusal.MEMBERSHIP_ENDED -> refuse(joining, 409, null);
+                case Result.Refused no
+                when no.reason() == Result.Refusal.GROUP_FULL ->
+                    refuse(joining, agent.rules.renewsRefusedKey() ? FULL : UNAVAILABLE, null);
                 case null, default -> refuse(joining, reply.status == NOT_YET ? NOT_YET : UNAVAILABLE, null);
             };
         }));
@@ -273,8 +302,13 @@ final class AgentCalls {
     }
 
     private static boolean refuse(Joining joining, int status, @Nullable Long living) {
-        Problem problem =
-                new Problem(Problem.TYPE_PREFIX + "unavailable", "", status, "status " + status, null, living);
+        Problem problem = new Problem(
+                Problem.TYPE_PREFIX + (status == FULL ? "too-many-groups" : "unavailable"),
+                "",
+                status,
+                "status " + status,
+                null,
+                living);
         return joining.refused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 
@@ -282,6 +316,9 @@ final class AgentCalls {
         Self self = errand.request().self();
         OptionalLong incarnation = OptionalLong.of(self.incarnation());
         world.tell(() -> agent.name() + " says " + errand.request().kind());
+        if (errand.request().kind() == Leaving.Kind.LEAVE) {
+            simulation.stopCommands.saysGoodbye(self.incarnation());
+        }
         Command command = switch (errand.request().kind()) {
             case WITHDRAW -> new Command.Withdraw(agent.group, agent.memberId, self.instance());
             case LEAVE -> new Command.Leave(agent.group, agent.memberId, incarnation);
@@ -326,6 +363,10 @@ final class AgentCalls {
             Simulation simulation, Agent from, Node at, LateGoodbyes.Promised promised, Runnable answer) {
         simulation.world.tell(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
         simulation.checks.saidFenced(from, promised.instance());
+        simulation.stopCommands.saysGoodbye(promised.incarnation());
+        if (!from.host.sendsRequests() || simulation.conditions.lacksApiServer(from)) {
+            return;
+        }
         simulation.world.message(from.place, at.place, at, () -> {
             if (at.isUpToDate()) {
                 LateGoodbye.target(
@@ -394,6 +435,12 @@ final class AgentCalls {
 
     boolean hasSilentStream() {
         return stream != null && stream.isSilent();
+    }
+
+    void breakStream() {
+        if (stream != null) {
+            broke(stream);
+        }
     }
 
     void silenceStream() {

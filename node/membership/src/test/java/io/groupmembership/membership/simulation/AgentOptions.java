@@ -33,6 +33,9 @@ record AgentOptions(
     /** Any that the simulation's plan allows. */
     static AgentOptions draw(Simulation simulation, Client client, boolean isPod) {
         SplittableRandom random = new SplittableRandom(client.number + 1);
+        if (simulation.plan.checksLiveness()) {
+            return ofWorker(simulation, client, isPod, random);
+        }
         boolean mayHaveMore = simulation.hasCommands && client.hasLease();
         boolean whileLeader = mayHaveMore && random.nextInt(3) >= (simulation.hasShards ? 2 : 1);
         boolean isChecked = mayHaveMore && random.nextInt(3) > 0;
@@ -60,6 +63,30 @@ record AgentOptions(
                         Optional.empty(),
                         false),
                 Optional.of(TIMING).filter(_ -> isChecked));
+    }
+
+    /** A member that takes its group's kind of work, with the default stop time. */
+    private static AgentOptions ofWorker(Simulation simulation, Client client, boolean isPod, SplittableRandom random) {
+        boolean hasDeadlines = random.nextInt(3) > 0 && !(isPod && simulation.hasShards);
+        boolean whileLeader = hasDeadlines && !simulation.hasShards;
+        Duration stopTime = Duration.ofSeconds(2);
+        return new AgentOptions(
+                client.group.name(),
+                client.memberId,
+                isPod,
+                simulation.nodes().size(),
+                HeartbeatMode.UDP,
+                !isPod && (hasDeadlines || random.nextBoolean()),
+                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO))
+                        .filter(_ -> whileLeader),
+                Optional.of(stopTime).filter(_ -> hasDeadlines && !whileLeader),
+                new StopMethod(
+                        StopSignal.TERM,
+                        false,
+                        Duration.ofSeconds(hasDeadlines && random.nextBoolean() ? 60 : 0),
+                        Optional.of("demote").filter(_ -> hasDeadlines && !isPod && random.nextInt(3) == 0),
+                        isPod && random.nextBoolean()),
+                Optional.of(TIMING).filter(_ -> whileLeader && random.nextInt(3) == 0));
     }
 
     @Override

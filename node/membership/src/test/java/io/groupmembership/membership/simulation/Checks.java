@@ -118,6 +118,7 @@ final class Checks {
             change.joined().forEach(this::joinedAsDrainedAsBefore);
         }
         change.left().forEach(left -> left(left.member(), left.reason(), change));
+        simulation.liveness.ifPresent(liveness -> liveness.installed(change));
     }
 
     /** Validity: only the named incarnation is condemned, and the first reason for a membership's end stays. */

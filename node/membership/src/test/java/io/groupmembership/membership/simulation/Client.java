@@ -31,6 +31,7 @@ class Client extends Actor {
 
     final GroupKey group;
     final String memberId;
+    final Host host;
     private final HeartbeatMode mode;
     final SeatHeartbeats heartbeat;
 
@@ -60,14 +61,17 @@ class Client extends Actor {
         super(place, clock);
         this.number = number;
         this.random = new SplittableRandom(number);
-        this.mode = random.nextInt(10) == 0 ? HeartbeatMode.TCP : HeartbeatMode.UDP;
+        this.mode =
+                random.nextInt(10) == 0 && !simulation.plan.checksLiveness() ? HeartbeatMode.TCP : HeartbeatMode.UDP;
         this.simulation = simulation;
         this.world = simulation.world;
         this.group = group;
         this.memberId = memberId;
+        this.host = simulation.conditions.host(memberId);
         this.heartbeat = simulation.parts.seatHeartbeats(this::clockNow);
         SplittableRandom ofAgent = new SplittableRandom(number + 2);
-        this.isOld = !simulation.plan.hasCurrentAgents() || ofAgent.nextInt(10) == 0;
+        this.isOld =
+                !simulation.plan.hasCurrentAgents() || (ofAgent.nextInt(10) == 0 && !simulation.plan.checksLiveness());
         this.machine = ofAgent.nextInt(4);
         this.instance = newInstance();
     }

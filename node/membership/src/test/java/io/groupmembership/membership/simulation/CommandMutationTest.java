@@ -88,13 +88,13 @@ class CommandMutationTest {
                         return false;
                     }
                 }),
-                new LeadMutation("a grace time outlasts the promise", "two leaders", candidacy(ProlongsNothing::new)),
+                new LeadMutation("a command does not hold the lead", "two leaders", candidacy(IgnoresCommand::new)),
                 new LeadMutation("a pause never ends", "no leader", candidacy(PausesForever::new)),
                 new LeadMutation("only changes of the check are reported", "readiness", candidacy(ReportsOnce::new)),
                 new LeadMutation("a failed check waits for the view", "readiness", candidacy(LeadsUnready::new)));
     }
 
-    private static Parts candidacy(BiFunction<Long, Candidacy.Role, Candidacy> create) {
+    static Parts candidacy(BiFunction<Long, Candidacy.Role, Candidacy> create) {
         return new Parts() {
             @Override
             Candidacy checkedCandidacy(long incarnation, Candidacy.Role role) {
@@ -103,15 +103,13 @@ class CommandMutationTest {
         };
     }
 
-    private static final class ProlongsNothing extends Candidacy {
-        ProlongsNothing(long incarnation, Role role) {
+    private static final class IgnoresCommand extends Candidacy {
+        IgnoresCommand(long incarnation, Role role) {
             super(incarnation, new Promises(), role);
         }
 
         @Override
-        public boolean prolong(String reader, long untilNanos, long nowNanos) {
-            return true;
-        }
+        public void commandRuns(boolean runs) {}
     }
 
     private static final class PausesForever extends Candidacy {

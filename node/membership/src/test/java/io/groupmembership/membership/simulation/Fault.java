@@ -14,6 +14,7 @@ record Fault(Kind kind, long atMillis, long seed) {
         MemberFaults ofMembers = new MemberFaults(simulation, random);
         NodeFaults ofNodes = new NodeFaults(simulation, random);
         LeadFaults ofLeaders = new LeadFaults(simulation, random);
+        LivenessFaults lasting = new LivenessFaults(simulation, random);
         switch (kind) {
             case NEW_MEMBER -> ofMembers.begin();
             case KILL_MEMBER -> ofMembers.kill();
@@ -92,6 +93,21 @@ record Fault(Kind kind, long atMillis, long seed) {
             case KEEP_DRAINED -> new OutlastFaults(simulation, random).keepDrained();
             case KILL_ALL_NODES -> new OutlastFaults(simulation, random).killAllNodes();
             case SLOW_LINK -> ofMembers.slowLink();
+            case CUT_HTTP -> lasting.cutHttp();
+            case CUT_HEARTBEATS -> lasting.cutHeartbeats();
+            case LOSE_ONLY_NODE -> lasting.loseOnlyNode();
+            case STOP_NODES -> lasting.stopNodes();
+            case STOP_API_SERVER -> lasting.stopApiServer();
+            case FILL_CLUSTER -> lasting.fillCluster();
+            case CHANGE_POLICY -> lasting.changePolicy();
+            case CHOOSE_LEADER -> lasting.chooseLeader();
+            case PREFER -> lasting.prefer();
+            case LASTING_DRAIN -> lasting.drain();
+            case EVICT_INCARNATION -> lasting.evict();
+            case LOSE_MACHINE -> lasting.loseMachine();
+            case END_PROGRAM -> lasting.endProgram();
+            case END_AGENT -> lasting.endAgent();
+            case HANG_PROGRAM -> lasting.hangProgram();
         }
     }
 
@@ -173,8 +189,44 @@ record Fault(Kind kind, long atMillis, long seed) {
         KILL_AGENT,
         EVICT_AGENT,
         KEEP_DRAINED,
-        KILL_ALL_NODES
+        KILL_ALL_NODES,
+        CUT_HTTP,
+        CUT_HEARTBEATS,
+        LOSE_ONLY_NODE,
+        STOP_NODES,
+        STOP_API_SERVER,
+        FILL_CLUSTER,
+        CHANGE_POLICY,
+        CHOOSE_LEADER,
+        PREFER,
+        LASTING_DRAIN,
+        EVICT_INCARNATION,
+        LOSE_MACHINE,
+        END_PROGRAM,
+        END_AGENT,
+        HANG_PROGRAM
     }
+
+    /** What a plan for liveness draws. */
+    static final List<Kind> OF_LIVENESS = List.of(
+            Kind.CUT_HTTP,
+            Kind.CUT_HTTP,
+            Kind.CUT_HEARTBEATS,
+            Kind.LOSE_ONLY_NODE,
+            Kind.STOP_NODES,
+            Kind.STOP_API_SERVER,
+            Kind.FILL_CLUSTER,
+            Kind.CHANGE_POLICY,
+            Kind.CHOOSE_LEADER,
+            Kind.PREFER,
+            Kind.LASTING_DRAIN,
+            Kind.EVICT_INCARNATION,
+            Kind.LOSE_MACHINE,
+            Kind.END_PROGRAM,
+            Kind.END_AGENT,
+            Kind.HANG_PROGRAM,
+            Kind.END_AGENT,
+            Kind.NEW_MEMBER);
 
     /** What a plan with a long lease draws in addition. */
     static final List<Kind> OF_OUTLAST = List.of(

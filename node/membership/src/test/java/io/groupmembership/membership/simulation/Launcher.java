@@ -17,7 +17,7 @@ final class Launcher implements Run.Launcher, Leader {
     private final World world;
     private final Agent agent;
     private final long token;
-    private final long incarnation;
+    final long incarnation;
     private final long stopNanos;
     private final Consumer<Run.Status> reports;
     private final List<Runnable> whenEnded = new ArrayList<>();
@@ -29,6 +29,7 @@ final class Launcher implements Run.Launcher, Leader {
     private Consumer<Boolean> whenOver = _ -> {};
     private int settings;
 
+    int job = Liveness.LEAD;
     long terminateAtNanos;
     long killAtNanos = -1;
 
@@ -57,6 +58,7 @@ final class Launcher implements Run.Launcher, Leader {
     void agentIsGone() {
         stopCommandFails = agent.options.hasDeadlines() && !stopping && !simulation.isCalm() && world.chance(0.2);
         if (stopCommandFails) {
+            agent.needsItsLease = true;
             whenOver.accept(false);
         } else {
             setDeadlines(0, Math.min(killAtNanos, agent.clockNow() + stopNanos));
@@ -131,6 +133,9 @@ final class Launcher implements Run.Launcher, Leader {
             return;
         }
         checkThatStopIsNeeded();
+        if (terminateAtNanos != 0) {
+            simulation.liveness.ifPresent(liveness -> liveness.harm.leaseRanOut(agent));
+        }
         stopping = true;
         report(status.stopping());
         world.after(someShutdown(), this::exit);
@@ -155,7 +160,9 @@ final class Launcher implements Run.Launcher, Leader {
 
     /** A process may end at once, take its time, or ignore the signal. The bounds for handovers are for the first kind. */
     private long someShutdown() {
-        return world.between(0, simulation.isCalm() || world.chance(0.6) ? 10 * World.MILLI : 10 * World.SECOND);
+        long longestNanos =
+                Math.max(10 * World.SECOND, agent.options.stop().grace().toNanos());
+        return world.between(0, simulation.isCalm() || world.chance(0.6) ? 10 * World.MILLI : longestNanos);
     }
 
     void exit() {
@@ -180,6 +187,15 @@ final class Launcher implements Run.Launcher, Leader {
         childLives = otherLives;
         if (!firstLives && !otherLives) {
             whenEnded.forEach(Runnable::run);
+            if (agent.options.stop().command().isPresent() && agent.outliver.alive && !stopCommandFails) {
+                report(status.exited(1));
+                simulation.stopCommands.run(this, succeeded -> {
+                    whenOver.accept(succeeded);
+                    report(status.ended(
+                            1, Optional.of("the stop command has failed").filter(_ -> !succeeded)));
+                });
+                return;
+            }
             if (!stopCommandFails) {
                 whenOver.accept(true);
             }

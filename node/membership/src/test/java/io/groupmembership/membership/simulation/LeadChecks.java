@@ -58,6 +58,7 @@ final class LeadChecks {
         Term before = latest.put(agent.group, new Term(token, agent));
         if (before == null || token > before.token) {
             handovers++;
+            simulation.stopCommands.begins(Liveness.LEAD);
             simulation.world.tell(() -> application.name() + " leads with " + token);
         } else if (token < before.token || !agent.equals(before.agent)) {
             throw new Violation("tokens: " + application.name() + " leads with " + token + ", after "
@@ -79,6 +80,9 @@ final class LeadChecks {
 
     /** A leader is not interrupted for a priority soon after it has begun. */
     void planned(Command.MoveLead move) {
+        if (move.now()) {
+            simulation.liveness.ifPresent(liveness -> liveness.harm.planned(Liveness.LEAD, move.incarnation()));
+        }
         long ledNanos = nanosSinceBeginOf(move.token());
         if (move.now() && ledNanos < Drift.BOUND.held(LeadPlanner.FIRST_WAIT_NANOS)) {
             throw new Violation("flapping: " + move + " after " + ledNanos / World.MILLI + " ms");

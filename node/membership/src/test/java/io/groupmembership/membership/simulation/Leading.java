@@ -64,6 +64,8 @@ final class Leading implements LeaderRounds.Log {
                 if (!moves.isEmpty()) {
                     Command.MoveShards plan = new Command.MoveShards(group, moves);
                     repeated.planned(plan, map);
+                    simulation.liveness.ifPresent(liveness -> moves.forEach(
+                            move -> liveness.harm.planned(move.shards().getFirst(), move.heir())));
                     simulation.raft.proposeAsLeader(node, plan, () -> {});
                 }
             }

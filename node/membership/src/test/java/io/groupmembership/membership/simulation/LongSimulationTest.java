@@ -23,6 +23,7 @@ class LongSimulationTest {
         assertNothingBreaks("agents", Plan::ofAgents, AgentSimulationTest.QUICK_SEEDS, 150);
         assertNothingBreaks("choices", Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
         assertNothingBreaks("outlast", Plan::ofOutlast, OutlastSimulationTest.QUICK_SEEDS, 300);
+        assertNothingBreaks("liveness", Plan::ofLiveness, LivenessSimulationTest.QUICK_SEEDS, 300);
     }
 
     private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count)

@@ -17,7 +17,10 @@ final class MemberFaults extends Faults {
 
     void begin() {
         long number = between(0, Long.MAX_VALUE);
-        simulation.addClient(number, chance(0.8) ? PAYMENTS : ORDERS, "m" + Long.toString(number, 36));
+        simulation.addClient(
+                number,
+                chance(0.8) || simulation.plan.checksLiveness() ? PAYMENTS : ORDERS,
+                "m" + Long.toString(number, 36));
     }
 
     void kill() {

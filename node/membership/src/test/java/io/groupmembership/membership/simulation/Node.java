@@ -189,7 +189,7 @@ final class Node extends Actor implements EventSink {
     boolean sendsWholeViews() {
         return simulation.releases != Simulation.Releases.CURRENT
                 || simulation.parts.allSendWholeViews()
-                || (simulation.plan.seed() % 3 == 0 && place % 2 == 0);
+                || (simulation.plan.seed() % 3 == 0 && place % 2 == 0 && !simulation.plan.checksLiveness());
     }
 
     Client.News newsFor(MonitoredMember member) {

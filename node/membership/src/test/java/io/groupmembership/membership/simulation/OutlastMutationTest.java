@@ -71,7 +71,8 @@ class OutlastMutationTest {
                                 return new Promised(
                                         agent.now().instance(),
                                         agent.now().incarnation(),
-                                        agent.now().atNanos());
+                                        agent.now().atNanos(),
+                                        0);
                             }
                         };
                     }

@@ -19,7 +19,8 @@ final class Outliver extends Actor {
         RECORDS_AFTERWARDS,
         SPEAKS_FOR_A_FROZEN_AGENT,
         GOES_BY_THE_NAME,
-        STAYS_SILENT
+        STAYS_SILENT,
+        GIVES_UP_EARLY
     }
 
     private final Simulation simulation;
@@ -30,6 +31,7 @@ final class Outliver extends Actor {
     private Optional<Promised> record = Optional.empty();
     private Optional<Promised> latest = Optional.empty();
     private int runs;
+    private boolean isDelivered;
 
     Outliver(Simulation simulation, Agent agent) {
         super(agent.place, agent.clock);
@@ -60,7 +62,7 @@ final class Outliver extends Actor {
         return switch (mistake) {
             case GOES_BY_THE_NAME ->
                 record.or(() -> Optional.of(
-                        new Promised(agent.instance, agent.state.now().incarnation(), agent.clockNow())));
+                        new Promised(agent.instance, agent.state.now().incarnation(), agent.clockNow(), 0)));
             case STAYS_SILENT -> Optional.empty();
             default -> record;
         };
@@ -98,10 +100,11 @@ final class Outliver extends Actor {
     }
 
     private void send(Promised promised, int tries) {
-        Node node =
-                simulation.nodes().get(world.random.nextInt(simulation.nodes().size()));
-        AgentCalls.sayLateGoodbye(simulation, agent, node, promised, () -> {});
-        if (tries > 1) {
+        Node node = agent.calls.anyNode();
+        AgentCalls.sayLateGoodbye(simulation, agent, node, promised, () -> isDelivered = true);
+        boolean keepsTrying =
+                !isDelivered && promised.grantedUntilNanos() > agent.clockNow() && mistake != Mistake.GIVES_UP_EARLY;
+        if (tries > 1 || keepsTrying) {
             world.timer(this, world.now() + World.SECOND / 2, () -> send(promised, tries - 1));
         }
     }

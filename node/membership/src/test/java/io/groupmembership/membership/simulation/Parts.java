@@ -155,6 +155,14 @@ class Parts implements SimulatedState.Mutation {
         return Outliver.Mistake.NONE;
     }
 
+    boolean renewsRefusedKey() {
+        return true;
+    }
+
+    boolean nodesRetryJoins() {
+        return true;
+    }
+
     boolean joinsDrained() {
         return true;
     }

@@ -25,7 +25,9 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         ONE_NODE_APPLIES_NOTHING,
         ONE_NODE_COMES_BACK_EMPTY,
         ONE_NODE_KEEPS_RESTARTING,
-        ALL_NODES_KEEP_STALLING;
+        ALL_NODES_KEEP_STALLING,
+        /** Nothing is put right, and {@link Liveness} is checked all the time. */
+        NOTHING_HEALS;
 
         /** Whether faults go on to the end, so that nobody can be expected to have a lease just then. */
         boolean lasts() {
@@ -34,6 +36,9 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
     }
 
     static final long FAULTS_MILLIS = 60_000;
+
+    /** In a plan for liveness, the group has its policy by then. */
+    static final long FIRST_JOIN_MILLIS = 8_000;
 
     /** Each group takes to one of these now and then. The last has the longest lease. */
     static final List<GroupPolicy> POLICIES = List.of(
@@ -241,6 +246,45 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                 seed, usual.nodes, usual.clocksDrift, OutlastFaults.POLICY, Ending.ALL_IS_WELL, List.copyOf(faults));
     }
 
+    /** One group of machines, pods or both, with a few kinds of faults that may never end. */
+    static Plan ofLiveness(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 6 * ANOTHER_STREAM);
+        List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.CHANGE_POLICY, 5_000, random.nextLong())));
+        if (random.nextInt(5) < 2) {
+            faults.add(new Fault(Fault.Kind.SHARDS, 0, 0));
+            faults.add(new Fault(Fault.Kind.RESIZE, 5_000, random.nextLong()));
+        }
+        int podsInTwo = random.nextInt(3);
+        for (int i = random.nextInt(2, 6); i > 0; i--) {
+            Fault.Kind kind = random.nextInt(2) < podsInTwo ? Fault.Kind.NEW_POD : Fault.Kind.NEW_MEMBER;
+            faults.add(new Fault(kind, FIRST_JOIN_MILLIS + random.nextLong(5_000), random.nextLong()));
+        }
+        List<Fault.Kind> kinds = random.ints(random.nextInt(2, 7), 0, Fault.OF_LIVENESS.size())
+                .mapToObj(Fault.OF_LIVENESS::get)
+                .toList();
+        long atMillis = 20_000;
+        for (int i = random.nextInt(3, 11); i > 0; i--) {
+            atMillis += random.nextLong(random.nextBoolean() ? 8_000 : 70_000);
+            faults.add(new Fault(kinds.get(random.nextInt(kinds.size())), atMillis, random.nextLong()));
+        }
+        return new Plan(
+                seed,
+                random.nextInt(8) == 0 ? 5 : 3,
+                random.nextInt(4) == 0,
+                GroupPolicy.DEFAULT,
+                Ending.NOTHING_HEALS,
+                List.copyOf(faults));
+    }
+
+    boolean checksLiveness() {
+        return ending == Ending.NOTHING_HEALS;
+    }
+
+    /** Whether it has supervisors, late goodbyes and lasting drains. The other plans keep the schedules that they had. */
+    boolean hasAllFeatures() {
+        return outlasts() || checksLiveness();
+    }
+
     boolean outlasts() {
         return policy.outlasts();
     }
@@ -251,7 +295,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
 
     /** Whether most agents count seats, and name their machines. */
     boolean hasCurrentAgents() {
-        return !faults.isEmpty() && faults.getFirst().kind() == Fault.Kind.CURRENT_AGENTS;
+        return checksLiveness() || (!faults.isEmpty() && faults.getFirst().kind() == Fault.Kind.CURRENT_AGENTS);
     }
 
     List<GroupPolicy> policies() {

@@ -68,7 +68,10 @@ final class Pod {
         this.seen = now();
         this.clock = simulation.memberClock();
         this.agent = newAgent();
-        world.after(ASKS_EVERY, this::ask);
+        // in a plan for liveness, only the agent's applications ask
+        if (!simulation.plan.checksLiveness()) {
+            world.after(ASKS_EVERY, this::ask);
+        }
     }
 
     // ---- the agent
@@ -125,7 +128,9 @@ final class Pod {
             startedNanos = clockNow();
             incarnation = 0;
             world.tell(() -> "run " + run + " of " + name + " begins");
-            agent.startApplication();
+            if (agent.alive || !simulation.plan.checksLiveness()) {
+                agent.startApplication();
+            }
             report();
         }
     }
@@ -221,6 +226,10 @@ final class Pod {
 
     boolean believes(long asked) {
         return runs && incarnation == asked && incarnation != 0 && endNanos - clockNow() > 0;
+    }
+
+    boolean hasEndedRunOf(Member member) {
+        return !(rules.fate(seen(), group.name(), member.spec()) instanceof Fate.Lives);
     }
 
     boolean applicationRuns() {

@@ -6,6 +6,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.pod.PodGoodbye;
 import io.groupmembership.membership.pod.PodJoin;
 import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 /** The agent of a pod: whoever believes to be a member is the application beside it. */
 final class PodAgent extends Agent {
     private final Simulation simulation;
-    private final Pod pod;
+    final Pod pod;
 
     /** Whether it is about to end; another one comes then. */
     boolean ends;
@@ -75,6 +76,29 @@ final class PodAgent extends Agent {
         die();
     }
 
+    /** Without the API server, its heartbeat key only lets it give work up. */
+    @Override
+    boolean isAuthorized(Node node, Command command) {
+        return !simulation.conditions.apiServerIsDown
+                || switch (command) {
+                    case Command.Amend amend ->
+                        switch (amend.amendments().getFirst()) {
+                            case Command.Amendment.GivesUp _ -> true;
+                            case Command.Amendment.Drained(boolean drained) -> drained;
+                            case Command.Amendment.Ready(boolean ready) -> !ready;
+                            default -> false;
+                        };
+                    case Command.ReportShards report ->
+                        !report.released().isEmpty()
+                                || report.capacity()
+                                        <= node.state
+                                                .shardsOf(group, memberId, report.incarnation())
+                                                .orElse(ShardList.NONE)
+                                                .capacity();
+                    default -> false;
+                };
+    }
+
     /** A node that is asked looks at the pod, behind a barrier. */
     @Override
     void serve(Node node, Command command, Consumer<Optional<Result>> answer) {
@@ -84,7 +108,7 @@ final class PodAgent extends Agent {
             when pod.rules.looks() -> join(node, join.joiners().getFirst(), found, answer);
             // after all nodes have restarted, even the most recent one is behind, and the barrier would wait
             case Command.Leave leave
-            when simulation.plan.outlasts()
+            when simulation.plan.hasAllFeatures()
                     && found.isEmpty()
                     && leave.incarnation().isPresent()
                     && !simulation.checks.wasRemoved(leave.incarnation().getAsLong()) ->

@@ -82,6 +82,7 @@ final class ShardChecks {
         Term before = latest.put(new Shard(group, grant.shard()), term);
         if (before == null || term.token > before.token) {
             handovers++;
+            simulation.stopCommands.begins(grant.shard());
             simulation.world.tell(() -> worker.name() + " begins " + grant + " of " + count);
         } else if (!term.equals(before)) {
             throw new Violation("tokens: " + worker.name() + " begins " + grant + ", after " + before.worker.name()

@@ -38,7 +38,8 @@ final class Shrinker {
                 smaller |= leaveOut(size);
             }
         }
-        if (smallest.plan().ending() != Plan.Ending.ALL_IS_WELL) {
+        if (smallest.plan().ending() != Plan.Ending.ALL_IS_WELL
+                && !smallest.plan().checksLiveness()) {
             breaks(smallest.plan().with(Plan.Ending.ALL_IS_WELL));
         }
         if (smallest.plan().clocksDrift()) {

@@ -28,7 +28,8 @@ public final class Simulate {
             Plan::ofMixed,
             Plan::ofAgents,
             Plan::ofChoices,
-            Plan::ofOutlast);
+            Plan::ofOutlast,
+            Plan::ofLiveness);
 
     private Simulate() {}
 
@@ -65,9 +66,10 @@ public final class Simulate {
                         case "agents" -> List.of(Plan::ofAgents);
                         case "choices" -> List.of(Plan::ofChoices);
                         case "outlast" -> List.of(Plan::ofOutlast);
+                        case "liveness" -> List.of(Plan::ofLiveness);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats, shards, mixed, agents, choices or outlast");
+                                    "--only must be membership, lead, commands, seats, shards, mixed, agents, choices, outlast or liveness");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

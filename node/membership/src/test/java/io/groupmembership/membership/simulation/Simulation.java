@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
@@ -49,6 +50,9 @@ final class Simulation {
     final Checks checks;
     final LeadChecks leadChecks = new LeadChecks(this);
     final ShardChecks shardChecks = new ShardChecks(this);
+    final StopCommands stopCommands = new StopCommands(this);
+    final Conditions conditions = new Conditions(this);
+    final Optional<Liveness> liveness;
 
     /** Which release the processes run. */
     enum Releases {
@@ -103,7 +107,12 @@ final class Simulation {
             Optional<String> violation) {}
 
     Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story) {
-        this(plan, parts, story, plan.hasCurrentAgents() ? ClusterTiming.USUAL : ClusterTiming.FAST, MAX_CLIENTS);
+        this(
+                plan,
+                parts,
+                story,
+                plan.hasCurrentAgents() ? ClusterTiming.USUAL : ClusterTiming.FAST,
+                plan.checksLiveness() ? 2 * MAX_CLIENTS : MAX_CLIENTS);
     }
 
     Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story, ClusterTiming timing, int mostClients) {
@@ -114,6 +123,7 @@ final class Simulation {
         this.world = new World(plan.seed(), NODE_PLACES + mostClients, story);
         this.checks = new Checks(this);
         this.raft = new Raft(this);
+        this.liveness = plan.checksLiveness() ? Optional.of(new Liveness(this)) : Optional.empty();
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new Node(this, i, clock(parts.nodeClockStops())));
             log.configured().add(i);
@@ -154,6 +164,14 @@ final class Simulation {
         start();
         Faults.setUp(this);
         plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.happen(this)));
+        if (liveness.isPresent()) {
+            hasApplications = true;
+            hasCommands = true;
+            hasChoices = true;
+            world.at(5 * World.SECOND, () -> raft.propose(nodes.getFirst(), FormatLevel.SEAT_MOVES.raisingCommand()));
+            liveness.get().run();
+            return;
+        }
         world.runUntil(FAULTS_NANOS);
         heal();
         world.runUntil(FAULTS_NANOS + quietNanos() + successionNanos());
@@ -241,6 +259,7 @@ final class Simulation {
                 }
             }
             case ONE_NODE_KEEPS_RESTARTING, ALL_NODES_KEEP_STALLING -> last(ending, node);
+            case NOTHING_HEALS -> throw new IllegalStateException("this plan has no time without faults");
             case ONE_NODE_RESTARTS ->
                 world.after(CALM_NANOS, () -> {
                     world.tell(() -> node.name() + " is restarted");
@@ -429,6 +448,8 @@ final class Simulation {
     }
 
     void toMember(Node from, Client client, Consumer<Client> arrival) {
-        world.datagram(from.place, client.place, client, false, () -> arrival.accept(client));
+        if (!client.host.heartbeatsAreCut) {
+            world.datagram(from.place, client.place, client, false, () -> arrival.accept(client));
+        }
     }
 }

@@ -50,6 +50,11 @@ final class ViewStream {
     }
 
     void open() {
+        if (agent.host.http != Host.Http.WORKS) {
+            long nanos = agent.host.http == Host.Http.DROPPED ? World.SECOND : World.MILLI;
+            world.timer(agent, world.now() + nanos, () -> agent.calls.broke(this));
+            return;
+        }
         long limitNanos = node.alive ? 2 * BARRIER_NANOS : World.MILLI;
         world.timer(agent, world.now() + limitNanos, () -> {
             if (!silent && !node.streams.contains(this)) {

@@ -6,6 +6,7 @@ import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.JoinRetry;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Request.IdempotencyKey;
@@ -202,6 +203,9 @@ class Joins {
         return writes.propose(new Request(key, join))
                 .thenCompose(result -> result instanceof Result.Refused
                         ? writes.propose(new Request(further(key, 1), join))
+                        : CompletableFuture.completedFuture(result))
+                .thenCompose(result -> key.isPresent() && JoinRetry.isNeeded(join, result)
+                        ? writes.propose(new Request(Optional.empty(), join))
                         : CompletableFuture.completedFuture(result))
                 .thenApply(result -> joins(asked, result));
     }

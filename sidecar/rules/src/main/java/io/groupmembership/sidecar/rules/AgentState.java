@@ -35,6 +35,7 @@ public class AgentState {
     private final Consumer<String> lines;
     private final ApplicationState application;
     private final Readers readers;
+    private final PodApplication podApplication;
     private final OwnShards shards;
     private final Life life;
     private final Commands commands;
@@ -78,6 +79,7 @@ public class AgentState {
         instance = parts.instance();
         application = new ApplicationState(this);
         readers = new Readers(this);
+        podApplication = new PodApplication(this);
         shards = new OwnShards(this);
         life = new Life(this);
         commands = Commands.of(this);
@@ -102,6 +104,7 @@ public class AgentState {
         }
         renewLease();
         life.guard();
+        podApplication.guard();
     }
 
     private void renewLease() {
@@ -131,6 +134,10 @@ public class AgentState {
 
     public Readers readers() {
         return readers;
+    }
+
+    public PodApplication podApplication() {
+        return podApplication;
     }
 
     public OwnShards shards() {
@@ -195,8 +202,8 @@ public class AgentState {
         return Optional.ofNullable(state == MemberState.MEMBER ? lease.endsNanos() : null);
     }
 
-    boolean outlasts() {
-        return lease.outlasts();
+    OwnLease lease() {
+        return lease;
     }
 
     /** The goodbye that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
@@ -256,6 +263,7 @@ public class AgentState {
             return;
         }
         lease.granted(endsNanos);
+        goodbyes.granted(endsNanos);
         heartbeatPath = path;
         life.following().ifPresent(following -> following.lag.leaseEndsAt(endsNanos, agenda.now()));
         renewLease();
@@ -281,6 +289,7 @@ public class AgentState {
         candidacy.checked(application.isPassing());
         shards.admitted();
         goodbyes.admitted();
+        podApplication.admitted();
         listed(outlasts, false);
         if (settings.isLeased()) {
             line("admitted", " incarnation " + incarnation + admission());

@@ -83,7 +83,7 @@ public final class ApplicationState {
         StopTime before = stopTime;
         StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
         if (settings.stop().sharesCpuLimit()) {
-            fitting = agent.outlasts() ? fitting.withWideMargin(USUAL_SPARE_NANOS) : fitting.withWideMargin();
+            fitting = agent.lease().outlasts() ? fitting.withWideMargin(USUAL_SPARE_NANOS) : fitting.withWideMargin();
         }
         stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
@@ -126,7 +126,7 @@ public final class ApplicationState {
     // ---- the command
 
     public StopTime stopTime() {
-        return stopTime;
+        return agent.lease().limit(stopTime);
     }
 
     /** How long before the lease's end the command is stopped; 0 if it is not. */

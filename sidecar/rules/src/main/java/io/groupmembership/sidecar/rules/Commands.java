@@ -49,6 +49,9 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
     /** Whether the membership has ended for good, and not on request. */
     boolean abandoned;
 
+    /** Whether somebody waits for the agent to exit. */
+    private boolean mustExitSoon;
+
     private Optional<CommandResult> result = Optional.empty();
     private OptionalInt exitCode = OptionalInt.empty();
 
@@ -113,6 +116,7 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
     void ended(Run run, Run.End end) {}
 
     public final void signalled(Signal signal) {
+        mustExitSoon |= signal == Signal.TERM || signal == Signal.INT;
         handle(signal);
         agent.agenda.changed();
     }
@@ -121,6 +125,15 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
         if (signal.asksToEnd()) {
             endRequest = OptionalInt.of(ExitCode.LEFT);
         }
+    }
+
+    boolean isStopping() {
+        return endRequest.isPresent();
+    }
+
+    /** Whether the agent stays until a node has heard that its command is over. */
+    final boolean waitsForNodes() {
+        return agent.settings.hasCommand() && exitCode.isPresent() && !failed && !mustExitSoon;
     }
 
     /** Whether no process of the application is left. Without a command, that is never known. */

@@ -34,11 +34,12 @@ public final class Joining implements Life.Stage {
     /** Between two attempts while another process has the memberId. */
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
-    /** With these problems, a node has certainly refused the join. With any other 5xx, it may have accepted it. */
-    private static final Set<String> SURELY_REFUSED = Set.of(
-            Problem.TYPE_PREFIX + "unavailable",
-            Problem.TYPE_PREFIX + "shutting-down",
-            Problem.TYPE_PREFIX + "namespace-limit");
+    /** The cluster or the namespace has no room. */
+    private static final int FULL = 507;
+
+    /** With these problems, or if it is full, a node has refused the join. With any other 5xx, it may have accepted it. */
+    private static final Set<String> SURELY_REFUSED =
+            Set.of(Problem.TYPE_PREFIX + "unavailable", Problem.TYPE_PREFIX + "shutting-down");
 
     /**
      * @param instance null for a member without an agent
@@ -189,7 +190,11 @@ public final class Joining implements Life.Stage {
         }
         JoinDecision decision =
                 JoinDecision.of(status, retryAfter, problem, agent.now().incarnation());
-        boolean isSure = status < 500 || SURELY_REFUSED.contains(problem.type());
+        if (status == FULL) {
+            // the nodes remember the refusal under this key
+            renewKey();
+        }
+        boolean isSure = status < 500 || status == FULL || SURELY_REFUSED.contains(problem.type());
         learn(decision instanceof JoinDecision.Await ? Known.WAITING : isSure ? Known.REFUSED : Known.UNCERTAIN);
         if (!unreachedBy.isEmpty() && remoteNodes.isEmpty() && !repeats) {
             remoteNodes = unreachedBy;

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  *       is over, and its commands have been stopped.
  *   <li>An agent records how long its promises last, before it makes them. If it is killed, the process that outlives it
  *       waits for that time, and speaks for it: the supervisor of its commands, or the next sidecar of its pod.
+ *   <li>If no node answers, the agent of a command that has ended, or its supervisor, keeps trying until the granted
+ *       lease is over. Otherwise a short outage would cost a whole lease afterwards.
  * </ol>
  */
 public class LateGoodbyes {
@@ -21,8 +23,11 @@ public class LateGoodbyes {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** Nothing relies on the lease of this membership after this time, apart from the agent's commands. */
-    public record Promised(UUID instance, long incarnation, long untilNanos) {}
+    /**
+     * @param untilNanos nothing relies on the lease of this membership after this time, apart from the agent's commands
+     * @param grantedUntilNanos the end of the lease that the nodes have granted
+     */
+    public record Promised(UUID instance, long incarnation, long untilNanos, long grantedUntilNanos) {}
 
     private final AgentState agent;
     private final Lane lane;
@@ -30,6 +35,8 @@ public class LateGoodbyes {
     private Consumer<Promised> record = _ -> {};
     private Optional<Promised> own = Optional.empty();
     private boolean isRecording;
+    private boolean hasOutlasted;
+    private boolean isUndelivered;
     private Optional<Promised> ofPredecessor = Optional.empty();
     private Optional<Promised> pending = Optional.empty();
     private Optional<Promised> sent = Optional.empty();
@@ -54,19 +61,28 @@ public class LateGoodbyes {
     void admitted() {
         ofPredecessor = Optional.empty();
         pending = Optional.empty();
-        set(new Promised(agent.now().instance(), agent.now().incarnation(), agent.agenda.now()));
+        set(new Promised(agent.now().instance(), agent.now().incarnation(), agent.agenda.now(), agent.agenda.now()));
+    }
+
+    protected void granted(long untilNanos) {
+        own.ifPresent(last -> set(new Promised(last.instance, last.incarnation, last.untilNanos, untilNanos)));
+    }
+
+    long grantedUntilNanos() {
+        return own.map(Promised::grantedUntilNanos).orElse(agent.agenda.now());
     }
 
     void groupOutlasts() {
-        if (!isRecording && agent.settings.isPod() && !agent.settings.hasCommand()) {
+        hasOutlasted = true;
+        if (!isRecording && agent.settings.isSidecar()) {
             isRecording = true;
             own.ifPresent(record);
         }
     }
 
     /** Call this before a reader learns of the present lease. Even one without a name may outlive the command. */
-    void promise(String reader) {
-        if (!reader.equals(Commands.READER) && agent.leaseEnd().isPresent()) {
+    void promise() {
+        if (agent.leaseEnd().isPresent()) {
             set(afterLease());
         }
     }
@@ -83,7 +99,10 @@ public class LateGoodbyes {
         Self self = agent.now();
         Long endsNanos = self.leaseEndsNanos();
         return new Promised(
-                self.instance(), self.incarnation(), endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS);
+                self.instance(),
+                self.incarnation(),
+                endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS,
+                grantedUntilNanos());
     }
 
     // ---- the goodbye
@@ -97,6 +116,16 @@ public class LateGoodbyes {
     void joinWaits() {
         ofPredecessor.ifPresent(this::plan);
         ofPredecessor = Optional.empty();
+    }
+
+    /** No node has taken the agent's own goodbye. */
+    void undelivered() {
+        isUndelivered = true;
+    }
+
+    /** Whether the supervisor must stay when the agent exits, because the others would wait for a long lease. */
+    public boolean isLeftToSupervisor() {
+        return isUndelivered && hasOutlasted && grantedUntilNanos() - agent.agenda.now() > 0;
     }
 
     boolean isPending() {

@@ -17,6 +17,10 @@ import java.util.Optional;
 public final class Leaving implements Life.Stage {
     private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(700);
     private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    /** A goodbye that takes longer is held up by an outage. */
+    private static final Duration USUAL_TIME = Duration.ofSeconds(5);
 
     /** How long connected readers have to give their promises back. */
     private static final Duration READERS_LIMIT = Duration.ofSeconds(3);
@@ -38,7 +42,7 @@ public final class Leaving implements Life.Stage {
     public record Request(Kind kind, Self self, Optional<CommandResult> command, String key) {}
 
     private final AgentState agent;
-    private final long limitNanos;
+    private final long begunNanos;
     private final long readersLimitNanos;
     private final Optional<LateGoodbyes.Promised> earlyEnd;
     private Optional<Request> request;
@@ -46,10 +50,10 @@ public final class Leaving implements Life.Stage {
     private int refusals;
     private boolean awaitsPromises;
 
-    Leaving(AgentState agent, long limitNanos, boolean withdraws, Optional<LateGoodbyes.Promised> earlyEnd) {
+    Leaving(AgentState agent, boolean withdraws, Optional<LateGoodbyes.Promised> earlyEnd) {
         this.earlyEnd = earlyEnd;
         this.agent = agent;
-        this.limitNanos = limitNanos;
+        begunNanos = agent.agenda.now();
         readersLimitNanos = agent.agenda.after(READERS_LIMIT);
         request = withdraws ? Optional.of(request(agent, Kind.WITHDRAW)) : Optional.empty();
     }
@@ -70,6 +74,7 @@ public final class Leaving implements Life.Stage {
             }
             return Optional.empty();
         }
+        long limitNanos = agent.life().stopLimitNanos();
         request = request.or(() -> goodbye().map(kind -> request(agent, kind)));
         if (request.isPresent() && agent.agenda.hasReached(limitNanos)) {
             giveUp();
@@ -117,7 +122,7 @@ public final class Leaving implements Life.Stage {
             awaitsPromises = true;
             request = Optional.empty();
             agent.goodbyes().plan(earlyEnd.get());
-            agent.life().extendStop(Math.max(limitNanos, earlyEnd.get().untilNanos() + READERS_LIMIT.toNanos()));
+            agent.life().extendStop(earlyEnd.get().untilNanos() + READERS_LIMIT.toNanos());
         } else if (status / 100 == 2 || status == 404 || status == 409) {
             agent.life().end(ExitCode.LEFT, "");
         } else if (status == 425 && ++refusals == MAX_REFUSALS) {
@@ -125,7 +130,12 @@ public final class Leaving implements Life.Stage {
                     + " lease ends");
             agent.life().end(ExitCode.LEFT, "");
         } else if (status == 0 || status >= 500 || status == 408 || status == 425 || status == 429) {
-            agent.life().lane().pause(PAUSE);
+            boolean isOutage = agent.commands().waitsForNodes()
+                    && agent.agenda.since(begunNanos).compareTo(USUAL_TIME) > 0;
+            if (isOutage) {
+                agent.remarks.sayAtTimes("can't leave yet, retrying until the lease ends: " + failure);
+            }
+            agent.life().lane().pause(isOutage ? LONGEST_PAUSE : PAUSE);
             return true;
         } else {
             giveUp();
@@ -140,6 +150,7 @@ public final class Leaving implements Life.Stage {
             default -> "could not leave, but the monitor will notice that the member is gone: ";
         };
         agent.remarks.say(what + lastFailure);
+        agent.goodbyes().undelivered();
         agent.life().end(ExitCode.LEFT, "");
     }
 }

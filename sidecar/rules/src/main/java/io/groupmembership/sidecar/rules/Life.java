@@ -35,7 +35,6 @@ public final class Life {
     private static final Duration BACKOFF_MOST = Duration.ofSeconds(10);
     private static final Duration LASTING = Duration.ofMinutes(1);
     private static final Duration SOONEST_LOOK = Duration.ofSeconds(1);
-    private static final Duration LATEST_LOOK = Duration.ofSeconds(30);
 
     /** What happens beside the errands. */
     public interface Links {
@@ -45,7 +44,7 @@ public final class Life {
         /** Answer none until the next incarnation. */
         default void end() {}
 
-        /** Send this once, and ignore the answer. */
+        /** Send this once, and report the status of an answer to {@link PodApplication#checked}. */
         default void repeat(Joining.Request join) {}
     }
 
@@ -75,7 +74,6 @@ public final class Life {
     private Optional<Errand.End> end = Optional.empty();
     private OptionalLong stopNanos = OptionalLong.empty();
     private long followedSinceNanos;
-    private long nextLookNanos;
 
     Life(AgentState agent) {
         this.agent = agent;
@@ -85,7 +83,6 @@ public final class Life {
         unreached = new Unreached(agent.parts.random());
         lead = new Repeated<>(agent, Duration.ofMillis(250), this::leadRequest);
         joining = new Joining(agent, null, null);
-        nextLookNanos = agent.agenda.now();
     }
 
     public void begin(Links newLinks) {
@@ -99,7 +96,7 @@ public final class Life {
 
     public Optional<Errand> next() {
         if (stopNanos.isPresent() && !lane.isBusy() && end.isEmpty() && !(stage instanceof Leaving)) {
-            leave(stopNanos.getAsLong());
+            leave();
         }
         return lane.isFree() ? lane.begin(stage.next()) : Optional.empty();
     }
@@ -152,7 +149,7 @@ public final class Life {
 
     // ---- joining
 
-    private void joinAsNewInstance() {
+    void joinAsNewInstance() {
         agent.earlyEnd().ifPresent(agent.goodbyes()::plan);
         endFollowing();
         admission = Optional.empty();
@@ -273,19 +270,9 @@ public final class Life {
         }
     }
 
-    /**
-     * A process asks that may belong to a new run of the application, which must not use this incarnation. If the nodes
-     * can tell, a repeated join makes them check. The older the process is, the less often they are asked.
-     */
-    void laterProcessAsks(long startedNanos, boolean nodesCanTell) {
-        long nowNanos = agent.agenda.now();
-        if (following.isPresent() && !nodesCanTell) {
-            joinAsNewInstance();
-        } else if (following.isPresent() && nowNanos - nextLookNanos >= 0) {
-            nextLookNanos = nowNanos
-                    + Math.clamp((nowNanos - startedNanos) / 10, SOONEST_LOOK.toNanos(), LATEST_LOOK.toNanos());
-            links.repeat(joining.again().request());
-        }
+    /** A repeated join makes the nodes check whether the pod's application still runs. */
+    void repeatJoin() {
+        links.repeat(joining.again().request());
     }
 
     // ---- the end of an incarnation
@@ -360,7 +347,14 @@ public final class Life {
     }
 
     void extendStop(long limitNanos) {
-        stopNanos = OptionalLong.of(limitNanos);
+        stopNanos = OptionalLong.of(Math.max(stopNanos.orElseThrow(), limitNanos));
+    }
+
+    /** When the agent gives up leaving. */
+    long stopLimitNanos() {
+        return agent.commands().waitsForNodes()
+                ? Math.max(stopNanos.orElseThrow(), agent.goodbyes().grantedUntilNanos())
+                : stopNanos.orElseThrow();
     }
 
     boolean isStopping() {
@@ -369,7 +363,7 @@ public final class Life {
 
     /** Whether the agent may exit after a stop. */
     boolean isOver() {
-        boolean isLate = stopNanos.isPresent() && agent.agenda.hasReached(stopNanos.getAsLong());
+        boolean isLate = stopNanos.isPresent() && agent.agenda.hasReached(stopLimitNanos());
         if (isLate && stage instanceof Leaving leaving) {
             leaving.giveUp();
         }
@@ -377,14 +371,14 @@ public final class Life {
     }
 
     /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */
-    private void leave(long limitNanos) {
+    private void leave() {
         boolean isMember = following.isPresent();
         boolean withdraws = !isMember && isIn(joining) && joining.wasSent();
         Optional<LateGoodbyes.Promised> earlyEnd = agent.earlyEnd();
         endFollowing();
         agent.left();
         if (isMember || withdraws) {
-            enter(new Leaving(agent, limitNanos, withdraws, earlyEnd));
+            enter(new Leaving(agent, withdraws, earlyEnd));
         } else {
             end(ExitCode.LEFT, "");
         }

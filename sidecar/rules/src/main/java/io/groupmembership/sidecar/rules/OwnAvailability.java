@@ -30,7 +30,7 @@ public final class OwnAvailability {
     }
 
     public Availability now() {
-        if (agent.commands().endRequest.isPresent()) {
+        if (agent.commands().isStopping()) {
             return Availability.STOPPING;
         }
         if (isConnected()) {

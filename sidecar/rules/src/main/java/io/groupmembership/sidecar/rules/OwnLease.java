@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.lease.StopTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * far as a lease of the default policy, and the agent renews it as often, for as long as the granted one lasts. So no
  * promise is long, and an agent that stops renewing can soon {@linkplain LateGoodbyes say goodbye}. It stops when its
  * member is revoked.
+ *
+ * <p>A command's deadlines never move back. So a stop time that a new policy allows grows only as the lease does.
  */
 public class OwnLease {
     private static final long RENEWAL_NANOS = 5_000_000_000L;
@@ -20,6 +23,8 @@ public class OwnLease {
 
     private @Nullable Long grantedNanos;
     private @Nullable Long endsNanos;
+    private long terminateAtNanos = Long.MIN_VALUE;
+    private long killAtNanos = Long.MIN_VALUE;
     private boolean outlasts;
     private boolean revoked;
 
@@ -66,6 +71,16 @@ public class OwnLease {
         }
         endsNanos = capped ? agenda.now() + Math.min(lengthNanos, grantedNanos - agenda.now()) : grantedNanos;
         return true;
+    }
+
+    /** As much of this stop time as the deadlines so far leave. */
+    protected StopTime limit(StopTime wanted) {
+        if (endsNanos == null) {
+            return wanted;
+        }
+        killAtNanos = Math.clamp(killAtNanos, wanted.killAt(endsNanos), endsNanos);
+        terminateAtNanos = Math.clamp(terminateAtNanos, wanted.terminateAt(endsNanos), killAtNanos);
+        return new StopTime(killAtNanos - terminateAtNanos, endsNanos - killAtNanos, wanted.roomNanos(), wanted.fit());
     }
 
     /** False also for a while after the policy has changed, because a lease never gets shorter. */

@@ -227,7 +227,7 @@ public final class OwnShards {
                 return Optional.empty();
             }
             open.remove(this);
-            agent.goodbyes().promise(reader);
+            agent.goodbyes().promise();
             return Optional.of(asked.answer(reader, endsNanos, nowNanos));
         }
 

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
  * decides.
  *
  * <p>If the lease is not renewed in time, all commands are stopped, and start again once it is. A shard is released only
- * when none of its processes is left. SIGTERM and SIGINT stop the commands, and end the agent; other signals go to the
- * commands.
+ * when none of its processes is left and its stop command has succeeded. SIGTERM and SIGINT stop the commands, release
+ * each shard as its run ends, and end the agent; other signals go to the commands.
  */
 public final class PerShard extends Commands {
     public static final int MAX_SHARDS = 256;
 
-    /** The grants that may still have a process. */
+    /** The grants that may still have a process, or whose stop has failed. */
     private final Map<Run, Grant> grants = new HashMap<>();
 
     private final FailingShards failing;
@@ -41,11 +41,10 @@ public final class PerShard extends Commands {
         }
         guardLease();
         Self self = agent.now();
-        boolean takes = endRequest.isEmpty()
-                && self.leaseEndsNanos() != null
-                && !agent.candidacy().isVoid();
-        Optional<Ownership.Answer> answer = takes
-                ? Optional.of(agent.shards().supervise(MAX_SHARDS, Set.copyOf(grants.values())))
+        boolean isMember = self.leaseEndsNanos() != null && !agent.candidacy().isVoid();
+        boolean takes = isMember && endRequest.isEmpty();
+        Optional<Ownership.Answer> answer = isMember
+                ? Optional.of(agent.shards().supervise(takes ? MAX_SHARDS : 0, Set.copyOf(grants.values())))
                 : Optional.empty();
         wanted = Set.copyOf(answer.map(Ownership.Answer::shards).orElse(List.of()));
         boolean isPlanned = takes || endRequest.equals(OptionalInt.of(ExitCode.LEFT));
@@ -95,7 +94,7 @@ public final class PerShard extends Commands {
 
     @Override
     void ended(Run run, Run.End end) {
-        Grant grant = Objects.requireNonNull(grants.remove(run));
+        Grant grant = Objects.requireNonNull(end.failure().isEmpty() ? grants.remove(run) : grants.get(run));
         if (failed) {
             endRequest = OptionalInt.of(ExitCode.REFUSED);
         } else if (run.hasExitedByItself() && wanted.contains(grant)) {

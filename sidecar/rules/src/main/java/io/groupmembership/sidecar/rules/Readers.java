@@ -78,13 +78,13 @@ public final class Readers {
     /** The reader has stopped for good: ends its stream and its promise. */
     public void close(String name) {
         end(connected.remove(name));
+        agent.podApplication().streamEnded();
         agent.candidacy().closed(name);
         agent.agenda.changed();
     }
 
-    /** No process is left of the command for which this reader stood. That ends their own promises too. */
-    void applicationEnded(String name) {
-        close(name);
+    /** No process is left of the command. That ends their own promises too. */
+    void applicationEnded() {
         agent.candidacy().applicationEnded(connected.keySet());
     }
 
@@ -108,14 +108,27 @@ public final class Readers {
         return agent.candidacy().goodbye(applicationEnded, connected.keySet(), agent.agenda.now());
     }
 
+    /** The named readers that are connected, and may use this incarnation. */
+    long countCurrent(boolean onlyLaunchers) {
+        return connected.values().stream()
+                .filter(reader -> (reader.belongsToLauncher || !onlyLaunchers) && isCurrent(reader.startedNanos))
+                .count();
+    }
+
+    private boolean isCurrent(OptionalLong startedNanos) {
+        return !agent.settings.isSidecar() || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong());
+    }
+
     /** Whether a process must not learn the present incarnation, as defined in {@link Lending}. Also reacts to that. */
     boolean withholds(OptionalLong startedNanos) {
-        boolean isStartedByOthers = agent.settings.isPod() && !agent.settings.hasCommand();
-        if (!isStartedByOthers || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong())) {
+        if (isCurrent(startedNanos)) {
+            agent.podApplication().asks();
             return false;
         }
-        if (agent.now().state() == MemberState.MEMBER) {
-            agent.life().laterProcessAsks(startedNanos.getAsLong(), lending.isLeftToNodes(startedNanos.getAsLong()));
+        if (agent.now().state() == MemberState.MEMBER
+                && agent.life().following().isPresent()) {
+            agent.podApplication()
+                    .laterProcessAsks(startedNanos.getAsLong(), lending.isLeftToNodes(startedNanos.getAsLong()));
         }
         agent.agenda.askAgainIn(ASK_AGAIN.toNanos());
         return true;
@@ -133,6 +146,7 @@ public final class Readers {
         private final String name;
         private final OptionalLong startedNanos;
         private boolean ended;
+        private boolean belongsToLauncher;
         private List<?> told = List.of();
         private OptionalLong graceEndsNanos = OptionalLong.empty();
 
@@ -156,6 +170,7 @@ public final class Readers {
          * @param isLauncher whether to hold the lead while the reader's command uses its grace time
          */
         public Optional<Answer> news(boolean isLauncher) {
+            belongsToLauncher = isLauncher;
             Optional<Answer> news =
                     answer(isLauncher).filter(answer -> !answer.news().equals(told));
             news.ifPresent(answer -> told = answer.news());
@@ -172,7 +187,7 @@ public final class Readers {
                         new Answer(agent.now().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
             }
             Self self = agent.now();
-            agent.goodbyes().promise(name);
+            agent.goodbyes().promise();
             if (self.leads()) {
                 agent.candidacy().promise(name, agent.leaseEnd().orElseThrow(), self.atNanos());
             }
@@ -200,14 +215,16 @@ public final class Readers {
         }
 
         /** Holds the lead for a reader that is still stopping. Returns until when; empty if that is too late. */
-        Optional<Long> prolong() {
+        private Optional<Long> prolong() {
             return agent.leaseEnd()
                     .filter(endNanos -> !ended && agent.candidacy().prolong(name, endNanos, agent.agenda.now()));
         }
 
         /** The connection is over. The reader keeps its promise, because it may still be running. */
         public void disconnected() {
-            connected.remove(name, this);
+            if (connected.remove(name, this)) {
+                agent.podApplication().streamEnded();
+            }
             end(this);
         }
     }

@@ -78,6 +78,11 @@ public interface Settings {
         return !isLeased() && !hasCommand();
     }
 
+    /** Whether the kubelet starts the application. */
+    default boolean isSidecar() {
+        return isPod() && !hasCommand();
+    }
+
     /** Whether the command must end before the lease does. */
     default boolean hasDeadlines() {
         return whileLeader().isPresent() || perShard().isPresent();

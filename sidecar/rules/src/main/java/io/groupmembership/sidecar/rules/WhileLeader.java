@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Stand by until the member leads. SIGTERM and SIGINT end the agent. A job for cron is skipped if another member
  *       leads.
- *   <li>Run the command as a reader with a promise. Signals go to the command.
- *   <li>When no process is left, give the promise back, so that the next member can lead at once.
+ *   <li>Run the command, which holds the lead. Signals go to the command.
+ *   <li>When no process is left and the stop command has succeeded, let the next member lead at once.
  *   <li>If the command was stopped, stand by again. If it has ended by itself, or was asked to end, so does the agent.
  * </ol>
  */
@@ -29,8 +28,7 @@ public final class WhileLeader extends Commands {
      */
     public record Options(Duration stopTime, boolean isStopTimeGiven, boolean orSkip, Duration hold) {}
 
-    /** A run with the reader that holds its promise. */
-    private record Term(Run run, Readers.Reader reader, long token) {}
+    private record Term(Run run, long token) {}
 
     private final Options options;
     private final long leadLimitNanos;
@@ -88,22 +86,21 @@ public final class WhileLeader extends Commands {
     }
 
     private Optional<Order> begin() {
-        Readers.Reader reader = agent.readers().open(READER, OptionalLong.empty());
-        // this answer is the run's first promise
-        Self lead = reader.answer().orElseThrow().self();
+        Self lead = agent.now();
+        agent.candidacy().commandRuns(true);
         Run run = new Run(
                 agent,
                 "token " + lead.token(),
                 lead.incarnation(),
                 agent.leaseEnd().orElseThrow());
-        term = new Term(run, reader, lead.token());
+        term = new Term(run, lead.token());
         return start(run, Map.of("GM_FENCING_TOKEN", Long.toString(lead.token())));
     }
 
     private void supervise(Term present) {
         Run run = present.run;
         guardLease();
-        Self self = present.reader.answer().orElseThrow().self();
+        Self self = agent.now();
         boolean leads = self.leads() && self.token() == present.token;
         if (leads) {
             run.extend(agent.leaseEnd().orElseThrow());
@@ -117,8 +114,10 @@ public final class WhileLeader extends Commands {
                 agent.application().resign(present.token, Duration.ZERO);
             }
         }
-        if (!leads) {
-            present.reader.prolong().ifPresent(run::extend);
+        if (!leads
+                && run.incarnation == self.incarnation()
+                && !agent.candidacy().isVoid()) {
+            agent.leaseEnd().ifPresent(run::extend);
         }
     }
 
@@ -126,7 +125,8 @@ public final class WhileLeader extends Commands {
     void notStarted(Run run, Optional<String> failure) {
         super.notStarted(run, failure);
         term = null;
-        agent.readers().close(READER);
+        agent.candidacy().commandRuns(false);
+        agent.agenda.changed();
     }
 
     @Override
@@ -136,7 +136,8 @@ public final class WhileLeader extends Commands {
             finish(ExitCode.REFUSED);
             return;
         }
-        agent.readers().applicationEnded(READER);
+        agent.candidacy().commandRuns(false);
+        agent.readers().applicationEnded();
         if (run.hasExitedByItself() || endRequest.isPresent()) {
             record(run, end.exitCode());
             finished = OptionalInt.of(end.exitCode());

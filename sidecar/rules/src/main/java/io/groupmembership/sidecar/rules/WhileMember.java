@@ -25,6 +25,7 @@ final class WhileMember extends Commands {
     private long seenChange;
     private boolean hasStarted;
     private boolean askedToEnd;
+    private boolean gotSigterm;
     private boolean fenceSignalled;
     private long fencedIncarnation;
 
@@ -92,10 +93,17 @@ final class WhileMember extends Commands {
     @Override
     void handle(Signal signal) {
         askedToEnd |= signal.asksToEnd();
+        gotSigterm |= signal == Signal.TERM;
         runs.forEach(run -> run.pass(signal));
         if (runs.isEmpty() && signal.asksToEnd()) {
             endRequest = OptionalInt.of(signal.exitCode);
         }
+    }
+
+    /** Many programs go on after SIGHUP or SIGINT. */
+    @Override
+    boolean isStopping() {
+        return gotSigterm || super.isStopping();
     }
 
     /** Before its start, any reader is somebody else. */

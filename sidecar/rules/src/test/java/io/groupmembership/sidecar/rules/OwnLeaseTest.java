@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.lease.StopTime;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +16,21 @@ class OwnLeaseTest {
         agenda.begin(second * SECOND);
         lease.renew(agenda, 0);
         return Objects.requireNonNull(lease.endsNanos()) / SECOND - second;
+    }
+
+    @Test
+    void aLongerStopTimeWaitsForTheLongerLease() {
+        StopTime shrunk = StopTime.of(2 * SECOND, SECOND, 3 * SECOND);
+        StopTime whole = StopTime.of(2 * SECOND, SECOND, 5 * SECOND);
+        lease.granted(2 * SECOND);
+        secondsLeftAt(0);
+        assertThat(lease.limit(shrunk)).isEqualTo(shrunk);
+        assertThat(lease.limit(whole).nanos()).isEqualTo(shrunk.nanos());
+
+        lease.granted(5 * SECOND);
+        secondsLeftAt(1);
+
+        assertThat(lease.limit(whole)).isEqualTo(whole);
     }
 
     @Test

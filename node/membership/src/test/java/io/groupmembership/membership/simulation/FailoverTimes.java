@@ -1,0 +1,94 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Member;
+import io.groupmembership.protocol.lease.Drift;
+import java.util.Optional;
+
+/** The times and the exceptions of "Somebody does the work" in docs/guarantees.md. Change both together. */
+final class FailoverTimes {
+    static final long JOIN_NANOS = 30 * World.SECOND;
+
+    /** After a node or a connection has failed or come back. */
+    static final long RETRY_NANOS = 10 * World.SECOND;
+
+    /** The longest time for which an agent stays out after the nodes could not reach it. */
+    static final long STAY_OUT_NANOS = 300 * World.SECOND;
+
+    private static final long MARGIN_NANOS = 3 * World.SECOND;
+    private static final long DISCONNECTED_NANOS = 8 * World.SECOND;
+
+    private final Simulation simulation;
+    private final Conditions conditions;
+
+    FailoverTimes(Simulation simulation) {
+        this.simulation = simulation;
+        conditions = simulation.conditions;
+    }
+
+    private static long failoverNanos(GroupPolicy policy) {
+        return (policy.leaseMillis() + 2 * policy.intervalMillis()) * World.MILLI + MARGIN_NANOS;
+    }
+
+    /** A lease, two intervals and the margin, of the longest policy that has counted since then. */
+    long failoverNanos(long sinceNanos) {
+        return conditions.policiesSince(sinceNanos).stream()
+                .mapToLong(FailoverTimes::failoverNanos)
+                .max()
+                .orElseThrow();
+    }
+
+    /** The same, but a group that outlasts outages has the time of the default policy. */
+    long handoverNanos(long sinceNanos) {
+        return conditions.policiesSince(sinceNanos - failoverNanos(sinceNanos)).stream()
+                        .allMatch(GroupPolicy::outlasts)
+                ? failoverNanos(GroupPolicy.DEFAULT)
+                : failoverNanos(sinceNanos);
+    }
+
+    /** How long this member may hold work without doing it. */
+    long nanos(Agent holder, Member member, long sinceNanos) {
+        long troubleNanos = Math.min(sinceNanos, conditions.fitNanos(holder));
+        long failoverNanos = failoverNanos(troubleNanos);
+        if (conditions.unfit(holder).equals(Optional.of(Conditions.Unfit.DISCONNECTED))) {
+            long intervalMillis = conditions.policiesSince(troubleNanos).stream()
+                    .mapToLong(GroupPolicy::intervalMillis)
+                    .max()
+                    .orElseThrow();
+            return failoverNanos + intervalMillis * World.MILLI + DISCONNECTED_NANOS;
+        }
+        return canHandOver(holder, member, troubleNanos - failoverNanos) ? handoverNanos(troubleNanos) : failoverNanos;
+    }
+
+    /** Whether the agent, or a process that outlives it, can tell the nodes that nothing runs. */
+    private boolean canHandOver(Agent holder, Member member, long sinceNanos) {
+        boolean hasEnded = !holder.heartbeat.holds(member.incarnation()) || !holder.alive;
+        boolean lostGoodbye = holder.isPod()
+                ? conditions.apiOutageNanos > sinceNanos
+                : (holder.isReleased || !holder.options.hasSupervisor()) && conditions.nodesChangedNanos > sinceNanos;
+        return !holder.needsItsLease
+                && holder.heartbeat.incarnation() == member.incarnation()
+                && Math.max(holder.host.disconnectedNanos, holder.host.heartbeatsCutNanos) < sinceNanos
+                && !(hasEnded && lostGoodbye);
+    }
+
+    /** Whether no time is promised for the work that this member holds. */
+    boolean isException(Agent holder, boolean runsOtherWork) {
+        if (!holder.alive || holder.left || holder.host.heartbeatsAreCut) {
+            return false;
+        }
+        if (!holder.host.isConnected()) {
+            return holder.isReleased || runsOtherWork;
+        }
+        if (conditions.lacksApiServer(holder) && !conditions.hasJoined(holder)) {
+            boolean onlyPolled = holder.applications.stream().allMatch(one -> one.kind == Application.Kind.POLLS);
+            return holder.isReleased || (onlyPolled && !holder.applicationRuns());
+        }
+        return holder.isReleased && conditions.unfit(holder).isPresent() && runsOtherWork;
+    }
+
+    boolean isOver(long sinceNanos, long nanos) {
+        return simulation.world.now() - sinceNanos
+                > (simulation.plan.clocksDrift() ? Drift.BOUND.waited(nanos) : nanos);
+    }
+}

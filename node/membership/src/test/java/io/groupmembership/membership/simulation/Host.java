@@ -1,0 +1,38 @@
+package io.groupmembership.membership.simulation;
+
+import java.util.Optional;
+
+/** The machine or pod of one memberId. Its faults outlast its agents. */
+final class Host {
+    static final long NEVER = Long.MIN_VALUE / 2;
+
+    /** What happens to its connections to the nodes' API. */
+    enum Http {
+        WORKS,
+        REFUSED,
+        DROPPED,
+        /** Requests work, but the nodes have no room for its stream. */
+        NO_STREAM
+    }
+
+    Http http = Http.WORKS;
+    boolean heartbeatsAreCut;
+
+    /** Present if its agents know only this node. */
+    Optional<Node> onlyNode = Optional.empty();
+
+    /** When one of its faults last began or ended. */
+    long changedNanos = NEVER;
+
+    // when each fault was last seen
+    long disconnectedNanos = NEVER;
+    long heartbeatsCutNanos = NEVER;
+
+    boolean sendsRequests() {
+        return http == Http.WORKS || http == Http.NO_STREAM;
+    }
+
+    boolean isConnected() {
+        return http == Http.WORKS && onlyNode.map(node -> node.alive).orElse(true);
+    }
+}

@@ -1,0 +1,17 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** While faults last, an able member does the work, and nothing stops work without need. */
+class LivenessSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 30;
+
+    @Test
+    void nothingBreaks() throws InterruptedException {
+        assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
+                .isGreaterThan(3L * QUICK_SEEDS);
+    }
+}

@@ -1,0 +1,80 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.LateGoodbyes;
+import io.groupmembership.sidecar.rules.OwnLease;
+import java.util.List;
+import java.util.Set;
+
+/** Rules as agents of 0.3.0 have them. Each alone is a mutation, and a released agent has all. */
+class ReleasedRules extends Parts {
+    static final Parts ALL = new ReleasedRules(Rule.values());
+
+    enum Rule {
+        LEADS_WITHOUT_APPLICATION,
+        KEEPS_SHARDS_WHILE_STOPPING,
+        REPEATS_REFUSED_KEY,
+        GIVES_UP_ITS_GOODBYE,
+        MOVES_DEADLINES_BACK
+    }
+
+    private final Set<Rule> rules;
+
+    ReleasedRules(Rule... rules) {
+        this.rules = Set.of(rules);
+    }
+
+    @Override
+    Candidacy checkedCandidacy(long incarnation, Candidacy.Role role) {
+        return new Candidacy(incarnation, new Promises(), role) {
+            @Override
+            public void lacksApplication(boolean lacks) {
+                super.lacksApplication(lacks && !rules.contains(Rule.LEADS_WITHOUT_APPLICATION));
+            }
+        };
+    }
+
+    @Override
+    Ownership ownership(long createdNanos) {
+        return new Ownership(createdNanos) {
+            @Override
+            public Answer supervise(String name, int most, Set<Grant> running, long nowNanos) {
+                return most == 0 && rules.contains(Rule.KEEPS_SHARDS_WHILE_STOPPING)
+                        ? new Answer(0, 0, List.of(), nowNanos)
+                        : super.supervise(name, most, running, nowNanos);
+            }
+        };
+    }
+
+    @Override
+    boolean renewsRefusedKey() {
+        return !rules.contains(Rule.REPEATS_REFUSED_KEY);
+    }
+
+    @Override
+    LateGoodbyes lateGoodbyes(AgentState agent) {
+        return new LateGoodbyes(agent) {
+            @Override
+            protected void granted(long untilNanos) {
+                if (!rules.contains(Rule.GIVES_UP_ITS_GOODBYE)) {
+                    super.granted(untilNanos);
+                }
+            }
+        };
+    }
+
+    @Override
+    OwnLease ownLease() {
+        return new OwnLease() {
+            @Override
+            protected StopTime limit(StopTime wanted) {
+                return rules.contains(Rule.MOVES_DEADLINES_BACK) ? wanted : super.limit(wanted);
+            }
+        };
+    }
+}

@@ -1,0 +1,58 @@
+package io.groupmembership.membership.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The stop commands that run or have failed. Their work goes to nobody else until their member's lease is over. */
+final class StopCommands {
+    private final Simulation simulation;
+    private final List<Launcher> running = new ArrayList<>();
+    private final List<Launcher> failed = new ArrayList<>();
+
+    StopCommands(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** @param done is told whether it has succeeded */
+    void run(Launcher launcher, Consumer<Boolean> done) {
+        World world = simulation.world;
+        running.add(launcher);
+        world.after(world.between(0, world.chance(0.5) ? 100 * World.MILLI : 25 * World.SECOND), () -> {
+            boolean succeeds = world.chance(0.95);
+            running.remove(launcher);
+            if (!succeeds) {
+                failed.add(launcher);
+                launcher.agent().needsItsLease = true;
+            }
+            done.accept(succeeds);
+        });
+    }
+
+    Stream<Launcher> running() {
+        return running.stream();
+    }
+
+    private Stream<Launcher> unfinished() {
+        return Stream.concat(running.stream(), failed.stream())
+                .filter(launcher -> !simulation.checks.wasRemoved(launcher.incarnation));
+    }
+
+    /** @param job a shard, or {@link Liveness#LEAD} */
+    void begins(int job) {
+        forbid(launcher -> launcher.job == job);
+    }
+
+    void saysGoodbye(long incarnation) {
+        forbid(launcher -> launcher.incarnation == incarnation);
+    }
+
+    private void forbid(Predicate<Launcher> which) {
+        unfinished().filter(which).findFirst().ifPresent(launcher -> {
+            throw new Violation("two copies: " + launcher.agent().name() + " hands " + Liveness.nameOf(launcher.job)
+                    + " on before its stop command has succeeded");
+        });
+    }
+}

@@ -1,0 +1,114 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+
+/**
+ * Notices that the application beside a sidecar has ended. The nodes then usually end the membership, but they need the
+ * API server for that. So the member also gives up its token, which its heartbeat key allows.
+ *
+ * <ol>
+ *   <li>The application is present while it uses this incarnation, and until the last lease that it knows has ended. If
+ *       the pod has launchers, only they count, and all must be connected.
+ *   <li>If a launcher is not present, the application is missing.
+ *   <li>Any other application may have merely stopped asking. If its stream has ended, or a later process asks, a
+ *       repeated join makes the nodes check the pod. It is missing if it is not present, and they can't decide.
+ * </ol>
+ */
+public final class PodApplication {
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(3);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+    private final AgentState agent;
+    private int launchers;
+    private long presentUntilNanos;
+    private long nextCheckNanos;
+    private boolean needsCheck;
+    private boolean isUndecided;
+    private boolean isMissing;
+
+    PodApplication(AgentState agent) {
+        this.agent = agent;
+        launchers = agent.settings.launchers();
+        nextCheckNanos = agent.agenda.now();
+    }
+
+    void admitted() {
+        isMissing = false;
+        markPresent();
+    }
+
+    private void markPresent() {
+        presentUntilNanos =
+                Math.max(agent.agenda.after(RECONNECT_TIME), agent.leaseEnd().orElse(Long.MIN_VALUE));
+        needsCheck = false;
+        isUndecided = false;
+    }
+
+    /** A process asks that may use this incarnation. */
+    void asks() {
+        if (launchers == 0) {
+            markPresent();
+        }
+    }
+
+    void streamEnded() {
+        needsCheck = true;
+    }
+
+    /**
+     * A process asks that may belong to a new run of the application, which must not use this incarnation. The older the
+     * process is, the less often the nodes are asked.
+     */
+    void laterProcessAsks(long startedNanos, boolean nodesCanTell) {
+        if (nodesCanTell) {
+            long tenthNanos = agent.agenda.since(startedNanos).toNanos() / 10;
+            check(Math.clamp(tenthNanos, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos()));
+        } else {
+            agent.life().joinAsNewInstance();
+        }
+    }
+
+    private void check(long pauseNanos) {
+        if (agent.agenda.hasReached(nextCheckNanos)) {
+            nextCheckNanos = agent.agenda.now() + pauseNanos;
+            agent.agenda.askAgainIn(pauseNanos);
+            agent.life().repeatJoin();
+        }
+    }
+
+    /** A node has answered the repeated join. */
+    public void checked(int status) {
+        isUndecided = status >= 500;
+        needsCheck = isUndecided;
+        agent.agenda.changed();
+    }
+
+    /** Part of {@link AgentState#at}. */
+    void guard() {
+        if (!agent.settings.isSidecar() || agent.life().following().isEmpty()) {
+            return;
+        }
+        // an older operator does not say how many there are
+        launchers = launchers == 0 && agent.readers().countCurrent(true) > 0 ? 1 : launchers;
+        boolean isConnected = agent.readers().countCurrent(launchers > 0) >= Math.max(1, launchers);
+        if (isConnected) {
+            markPresent();
+        }
+        boolean isPresent = isConnected || !agent.agenda.hasReached(presentUntilNanos);
+        if (!isPresent && needsCheck) {
+            check(RETRY_PAUSE.toNanos());
+        }
+        boolean wasMissing = isMissing;
+        isMissing = !isPresent && (launchers > 0 || isUndecided);
+        if (isMissing != wasMissing) {
+            agent.remarks.say(
+                    isMissing
+                            ? "the application has ended or restarted, so the member can't lead for now"
+                            : "the member may lead again");
+            agent.candidacy().lacksApplication(isMissing);
+            agent.publish();
+        }
+    }
+}
