@@ -36,7 +36,12 @@ final class EventResponse {
         });
     }
 
-    /** Ends the stream and its connection, or answers with the reason if the stream has not begun. */
+    /** Closes the connection at once. A regular close would keep the unsent bytes until the client reads them. */
+static void disconnect(RoutingContext http) {
+var _ = ((ConnectionBase) http.request().connection()).channelHandlerContext().close();
+}
+
+/** Ends the stream and its connection, or answers with the reason if the stream has not begun. */
     void end(Throwable reason) {
         context.runOnContext(_ -> {
             HttpServerResponse response = http.response();
@@ -44,10 +49,7 @@ final class EventResponse {
                 return;
             }
             if (writing) {
-                // a regular close would keep the unsent bytes until the client reads them
-                var _ = ((ConnectionBase) http.request().connection())
-                        .channelHandlerContext()
-                        .close();
+                disconnect(http);
                 return;
             }
             Watcher.closeConnectionAfterResponse(http);

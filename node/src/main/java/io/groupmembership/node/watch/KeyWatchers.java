@@ -108,7 +108,7 @@ class KeyWatchers implements StateListener {
 
     // ---- from any thread
 
-    /** Takes over a place in {@link WatchStats}. Nothing is sent before {@link #begin}. */
+    /** The stream must be counted in {@link WatchStats}. Nothing is sent before {@link #begin}. */
     void add(EventResponse stream, KeyCursor cursor, boolean stale) {
         run(() -> {
             KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);

@@ -58,7 +58,7 @@ class MemberWatchers implements StateListener {
 
     private int tick;
 
-    /** A stream for one incarnation. It has a place in {@link WatchStats} until it has ended. */
+    /** A stream for one incarnation. It is counted in {@link WatchStats} until it has ended. */
     static final class MemberWatcher {
         private final EventResponse stream;
         private final GroupKey group;
@@ -103,11 +103,16 @@ class MemberWatchers implements StateListener {
         return watchers.size();
     }
 
-    /** Call this after a barrier. */
-    void begin(MemberWatcher watcher) {
+    /**
+     * Call this after a barrier.
+     *
+     * @param takePlace runs only for a present member, and may throw a problem. Any other caller gets a single event
+     */
+void begin(MemberWatcher watcher, Runnable takePlace) {
         run(watcher, _ -> {
             // checked first, because a caller must not end the stream of a member that it has no right to
             if (!event(watcher).isLast()) {
+takePlace.run();
                 Optional.ofNullable(watchers.put(watcher.incarnation, watcher))
                         .ifPresent(earlier -> endHere(earlier, Problems.unavailable("the member has another stream")));
             }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.watch;
 
+import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.state.KeyCursor;
@@ -51,8 +52,7 @@ public class WatchRoutes {
     private final MajorityCheck majority;
     private final WatchStats stats;
     private final Rechecks rechecks;
-    private final int mostWatchers;
-    private final Quota streams;
+    private final StreamRoom room;
     private final String clusterId;
 
     WatchRoutes(
@@ -67,7 +67,6 @@ public class WatchRoutes {
             NodeIdentity identity,
             HttpMemory memory) {
         this.clusterId = identity.cluster().clusterId();
-        this.streams = memory.streams();
         this.rechecks = rechecks;
         this.replica = replica;
         this.fanOut = fanOut;
@@ -75,8 +74,7 @@ public class WatchRoutes {
         this.memberWatchers = memberWatchers;
         this.majority = majority;
         this.stats = stats;
-        this.mostWatchers =
-                Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams());
+        this.room = new StreamRoom(Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams()), memory.streams(), stats);
     }
 
     void install(@Observes Router router) {
@@ -206,8 +204,9 @@ public class WatchRoutes {
                 Incarnations.required(http),
                 instance);
         boolean stale = Reads.isStale(http);
-        takePlace(http, stale);
-        Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
+        StreamRoom.Place place = placeFor(http, stale);
+stats.enter();
+Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
         if (instance.isPresent()) {
             rechecks.ofAgent(http, end);
@@ -215,28 +214,31 @@ public class WatchRoutes {
             rechecks.ofWatcher(http, end);
         }
         (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
-                .onSuccess(_ -> memberWatchers.begin(watcher))
+                .onSuccess(_ -> memberWatchers.begin(watcher, () -> room.take(place, true)))
                 .onFailure(failure -> memberWatchers.end(watcher, failure));
     }
 
     /** Throws a problem if this node can't serve another stream now. */
     private void takePlace(RoutingContext http, boolean stale) {
+StreamRoom.Place place = placeFor(http, stale);
+try {
+room.take(place, false);
+} catch (ProblemException full) {
+Watcher.closeConnectionAfterResponse(http);
+throw full;
+}
+stats.enter();
+}
+
+/** The place is not taken yet. Throws a problem if the stream needs a majority that this node has lost. */
+private StreamRoom.Place placeFor(RoutingContext http, boolean stale) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout
             Watcher.closeConnectionAfterResponse(http);
             throw MajorityCheck.refusal();
         }
-        long bytes = Connections.bytesOf(http.request());
-        if (!streams.tryTake(bytes)) {
-            stats.countRefusal();
-            Watcher.closeConnectionAfterResponse(http);
-            throw Problems.unavailable("the heap of this node has no room for more watchers: use another node");
-        }
-        Answers.whenOver(http, () -> streams.giveBack(bytes));
-        if (!stats.enter(mostWatchers)) {
-            Watcher.closeConnectionAfterResponse(http);
-            throw Problems.unavailable(
-                    "this node already serves its limit of " + mostWatchers + " watchers: use another node");
-        }
+        StreamRoom.Place place = new StreamRoom.Place(Connections.bytesOf(http.request()), () -> EventResponse.disconnect(http));
+Answers.whenOver(http, () -> room.release(place));
+return place;
     }
 }

@@ -17,7 +17,7 @@ public class WatchStats {
         return watchers.get();
     }
 
-    /** Streams that were refused because all places were taken. */
+    /** Streams that were refused, or ended for an agent, because all places were taken. */
     public long refused() {
         return refused.sum();
     }
@@ -36,14 +36,9 @@ public class WatchStats {
         return catchUps.sum();
     }
 
-    /** Takes a place; false if all are taken. */
-    boolean enter(int most) {
-        boolean entered = watchers.getAndUpdate(count -> count < most ? count + 1 : count) < most;
-        if (!entered) {
-            countRefusal();
-        }
-        return entered;
-    }
+    void enter() {
+watchers.incrementAndGet();
+}
 
     void countRefusal() {
         refused.increment();

@@ -1,5 +1,6 @@
 package io.groupmembership.node.watch;
 
+import java.util.UUID;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +83,42 @@ class ShutdownApiTest {
         await().until(() -> stats.watchers() == 0);
     }
 
-    /** Fails if the node leaves it to the client to close the connection. */
+    @Test
+@Order(2)
+void agentsTakeThePlacesOfWatchersButAMadeUpInstanceDoesNot() {
+try (EventClient client = new EventClient(RestAssured.port, 8)) {
+Stream older = client.open("/v1/watch", Optional.empty()).join();
+Stream newer = client.open("/v1/namespaces/other/kv?watch=true", Optional.empty()).join();
+String ofAgent = joinAgent("a");
+long refused = stats.refused();
+
+Stream madeUp = client.open(ofAgent.replaceAll("instance=.*", "instance=" + UUID.randomUUID()), Optional.empty()).join();
+await().until(() -> madeUp.ended);
+assertThat(stats.refused()).isEqualTo(refused);
+
+Stream agent = client.open(ofAgent, Optional.empty()).join();
+await().until(() -> newer.ended && !agent.events.isEmpty());
+assertThat(older.ended).isFalse();
+
+client.open(joinAgent("b"), Optional.empty()).join();
+await().until(() -> older.ended);
+given().get(joinAgent("c")).then().statusCode(503);
+assertThat(agent.ended).isFalse();
+}
+await().until(() -> stats.watchers() == 0);
+}
+
+/** Returns the path of its stream. */
+private static String joinAgent(String memberId) {
+String group = "/v1/namespaces/default/groups/agents";
+String instance = UUID.randomUUID().toString();
+long incarnation = given().contentType("application/json")
+.body(Map.of("memberId", memberId, "address", "127.0.0.1:9", "heartbeat", "udp", "instance", instance))
+.post(group + "/members").jsonPath().getLong("incarnation");
+return group + "?watch=true&memberId=" + memberId + "&incarnation=" + incarnation + "&instance=" + instance;
+}
+
+/** Fails if the node leaves it to the client to close the connection. */
     private static String answerUntilClosed(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), RestAssured.port)) {
             socket.setSoTimeout(10_000);
@@ -92,8 +128,8 @@ class ShutdownApiTest {
     }
 
     @Test
-    @Order(2)
-    void aNodeThatShutsDownEndsItsStreamsAndTakesNothingOn() {
+    @Order(3)
+void aNodeThatShutsDownEndsItsStreamsAndTakesNothingOn() {
         try (EventClient client = new EventClient(RestAssured.port, 4)) {
             Stream stream = client.open("/v1/namespaces/default/groups/g?watch=true", Optional.empty())
                     .join();
