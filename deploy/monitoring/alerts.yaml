@@ -136,6 +136,18 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} gets heartbeats that are sealed with another secret'
           runbook: docs/alerts.md#groupmembershipforgedheartbeats
 
+      # Only the Raft leader counts, because a node that is cut off does not see a problem end.
+      - alert: GroupMembershipNobodyWorks
+        expr: |
+          max by (gm_cluster, group, reason) (
+            gm_group_problem_seconds{level="critical", reason!="ShardsUnowned"}
+            and on (gm_cluster, instance) gm_raft_is_leader == 1
+          ) > 120
+        labels: {severity: critical}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }}: work of {{ $labels.group }} has not been done for {{ $value | humanizeDuration }} ({{ $labels.reason }})'
+          runbook: docs/alerts.md#groupmembershipnobodyworks
+
       - alert: GroupMembershipShardsUnowned
         expr: max by (gm_cluster, group, reason) (gm_shards_problem) > 0
         for: 2m

@@ -44,6 +44,8 @@ export class Live {
   nodes = { value: null, problem: null };
   /** @type {Answer<{ total: number, members: Silent[] }>} */
   silent = { value: null, problem: null };
+  /** @type {Answer<{ problems: import('./problems.js').Problem[] }>} */
+  problems = { value: null, problem: null };
   /** @type {Error | null} why there is no stream */
   streamProblem = null;
   isStreaming = false;
@@ -157,6 +159,7 @@ export class Live {
         this.#ask('v1/raft', this.raft),
         this.#ask('v1/nodes?consistency=stale', this.nodes),
         this.#ask('v1/silent', this.silent),
+        this.#ask('v1/problems', this.problems),
       ]);
       if (this.raft.value && this.raft.value.commitIndex !== commitIndex) this.#agreedAt = Date.now();
       this.stalledMillis = Date.now() - this.#agreedAt;

@@ -9,6 +9,7 @@ import { showFreshness, showVerdict } from './header.js';
 import { LeadersPanel } from './leaders-panel.js';
 import { Live } from './live.js';
 import { MembersPanel } from './members-panel.js';
+import { showProblems } from './problems.js';
 import { SilentPanel } from './silent-panel.js';
 import { takeTokenFromUrl } from './token.js';
 import { verdict } from './verdict.js';
@@ -62,16 +63,19 @@ function drawNow() {
     const key = groupKey(member);
     missingByGroup.set(key, (missingByGroup.get(key) ?? 0) + 1);
   }
+  const problems = live.problems.problem ? [] : (live.problems.value?.problems ?? []);
+  const unavailable = problems.filter((one) => one.work === 'lead' && one.severity === 'critical').map((one) => one.incarnation);
   const problem = live.streamProblem;
   const unknown = cluster.version > 0 ? null : problem && !live.unauthenticated ? `Unknown: ${problem.message}.` : '';
   showVerdict(answer, live.raft.value?.clusterName ?? '');
+  showProblems(part('problems'), problems.filter((one) => chosen === null || groupKey(one) === chosen), clusterNow);
   showFreshness(live, chosen === null ? undefined : cluster.groups.get(chosen), now);
   changes.show(cluster.changes, chosen, clusterNow, unknown);
   groups.show(cluster, missingByGroup, live.shards, chosen, clusterNow, unknown);
   leaders.show(groups.list.items.filter((group) => chosen === null || group.key === chosen), clusterNow, unknown);
   silent.show(missing, missingTotal, live.silent.problem, chosen, decides);
   members.offerNodes(answer.nodes.map((node) => node.nodeId));
-  members.show(cluster, new Set(missing.map((member) => member.incarnation)), chosen, unknown);
+  members.show(cluster, new Set(missing.map((member) => member.incarnation)), new Set(unavailable), chosen, unknown);
   if (live.unauthenticated) access.open(live.unauthenticated.message);
   frameMillis = performance.now() - begun;
 }

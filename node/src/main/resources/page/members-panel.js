@@ -53,7 +53,7 @@ export class MembersPanel {
         html`<span class="name">${member.memberId}</span
           ><span class="group">${member.group}</span
           ><span class="monitor">${member.monitor}</span
-          ><span class="state" data-alarming=${member.state === 'silent'}>${member.state}</span
+          ><span class="state" data-alarming=${['silent', 'unavailable'].includes(member.state)}>${member.state}</span
           ><span class="address">${member.address}${member.hasAgent ? '' : ', no agent'}</span
           ><span class="metadata">${metadataText(member.metadata)}</span>`,
       key: (member) => member.incarnation,
@@ -64,10 +64,11 @@ export class MembersPanel {
   /**
    * @param {import('./cluster.js').Cluster} cluster
    * @param {Set<number>} silent incarnations that miss heartbeats
+   * @param {Set<number | undefined>} unavailable incarnations of leaders that can't do their work
    * @param {string | null} group the only one to show
    * @param {string | null} unknown why the members are not known, if they are not
    */
-  show(cluster, silent, group, unknown) {
+  show(cluster, silent, unavailable, group, unknown) {
     this.#unknown = unknown;
     const filter = {
       words: this.text.value.toLowerCase().split(/\s+/).filter((word) => word !== ''),
@@ -75,7 +76,7 @@ export class MembersPanel {
       state: this.state.value,
       group,
     };
-    const wanted = JSON.stringify([cluster.version, [...silent], filter, unknown]);
+    const wanted = JSON.stringify([cluster.version, [...silent], [...unavailable], filter, unknown]);
     if (wanted === this.#shown) return;
     this.#shown = wanted;
     /** @type {ShownMember[]} */
@@ -85,7 +86,7 @@ export class MembersPanel {
       if (group !== null && of.key !== group) continue;
       for (const member of of.members.values()) {
         looked++;
-        const state = silent.has(member.incarnation) ? 'silent' : memberState(member, of.leader);
+        const state = silent.has(member.incarnation) ? 'silent' : memberState(member, of.leader, unavailable.has(member.incarnation));
         const shown = { ...member, group: of.key, state };
         if (matches(shown, filter)) members.push(shown);
       }

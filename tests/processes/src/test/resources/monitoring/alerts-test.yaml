@@ -316,3 +316,24 @@ tests:
             exp_annotations:
               summary: 'Group membership c: shards of n/a have no owner, or do not move (NoTakers)'
               runbook: docs/alerts.md#groupmembershipshardsunowned
+
+  # a: the reason changes; b: a failover; c: may not use its leader; d: known only to a node that is cut off
+  - name: nobody works
+    interval: 1m
+    input_series:
+      - {series: 'gm_raft_is_leader{gm_cluster="c", instance="0"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{gm_cluster="c", instance="1"}', values: '0x9'}
+      - {series: 'gm_group_problem_seconds{gm_cluster="c", instance="0", group="n/a", level="critical", reason="NoCandidate"}', values: '0 60 120 stale'}
+      - {series: 'gm_group_problem_seconds{gm_cluster="c", instance="0", group="n/a", level="critical", reason="LeaderNotReady"}', values: '_ _ _ 180'}
+      - {series: 'gm_group_problem_seconds{gm_cluster="c", instance="0", group="n/b", level="critical", reason="LeaderSilent"}', values: '_ _ _ 15'}
+      - {series: 'gm_group_problem_seconds{gm_cluster="c", instance="0", group="n/c", level="warning", reason="NoCandidate"}', values: '0+60x9'}
+      - {series: 'gm_group_problem_seconds{gm_cluster="c", instance="1", group="n/d", level="critical", reason="NoCandidate"}', values: '0+60x9'}
+    alert_rule_test:
+      - {alertname: GroupMembershipNobodyWorks, eval_time: 2m}
+      - alertname: GroupMembershipNobodyWorks
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, gm_cluster: c, group: n/a, reason: LeaderNotReady}
+            exp_annotations:
+              summary: 'Group membership c: work of n/a has not been done for 3m 0s (LeaderNotReady)'
+              runbook: docs/alerts.md#groupmembershipnobodyworks

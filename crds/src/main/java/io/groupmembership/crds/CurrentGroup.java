@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param moreMembers how many are not in the roster; absent if it has all
  * @param podsOut at most {@value #MAX_LISTED} labelled pods that are not members, the oldest first
  * @param morePodsOut how many are not in that list; absent if it has all
+ * @param reason the main problem with its work, in one word; absent if it has none
+ * @param since when that problem began
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -27,7 +29,10 @@ public record CurrentGroup(
         List<MemberStatus> roster,
         @Nullable Integer moreMembers,
         List<PodOut> podsOut,
-        @Nullable Integer morePodsOut) {
+        @Nullable Integer morePodsOut,
+        @Nullable String reason,
+
+        @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant since) {
     public static final int MAX_LISTED = 50;
 
     public CurrentGroup(
@@ -38,7 +43,9 @@ public record CurrentGroup(
             @Nullable List<MemberStatus> roster,
             @Nullable Integer moreMembers,
             @Nullable List<PodOut> podsOut,
-            @Nullable Integer morePodsOut) {
+            @Nullable Integer morePodsOut,
+            @Nullable String reason,
+            @Nullable Instant since) {
         this.members = members;
         this.leader = leader;
         this.shards = shards;
@@ -47,16 +54,19 @@ public record CurrentGroup(
         this.moreMembers = moreMembers;
         this.podsOut = podsOut == null ? List.of() : List.copyOf(podsOut);
         this.morePodsOut = morePodsOut;
+        this.reason = reason;
+        this.since = since;
     }
 
     public CurrentGroup withoutLists() {
-        return new CurrentGroup(members, leader, shards, names, List.of(), moreMembers, List.of(), morePodsOut);
+        return new CurrentGroup(
+                members, leader, shards, names, List.of(), moreMembers, List.of(), morePodsOut, reason, since);
     }
 
     /**
      * One member.
      *
-     * @param state leading, standing by, serving, not ready, drained or silent
+     * @param state leading, standing by, serving, not ready, drained, silent or unavailable
      * @param machine the node of Kubernetes that runs its pod
      * @param address its pod's IP address, or else the address that it joined with
      * @param createdAt when its pod was created

@@ -20,6 +20,9 @@ public final class GroupState {
     /** None of its members may lead. */
     public static final String NO_LEADER = "NoLeader";
 
+    /** It needs a leader, and its leader does not run, is not ready, or can't be reached. */
+    public static final String UNAVAILABLE = "Unavailable";
+
     /** A pod is out, a member does not serve, a shard has no owner, or a Service has no endpoint. */
     public static final String DEGRADED = "Degraded";
 

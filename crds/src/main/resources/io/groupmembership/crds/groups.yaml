@@ -65,6 +65,14 @@ spec:
           type: string
           description: The state in one word. kubectl describe has the reasons
           jsonPath: .status.state
+        - name: Reason
+          type: string
+          description: The main problem with the group's work
+          jsonPath: .status.current.reason
+        - name: Since
+          type: date
+          description: When that problem began
+          jsonPath: .status.current.since
         - name: Names
           type: string
           description: The first members
@@ -301,7 +309,7 @@ spec:
                   minimum: 0
                 state:
                   type: string
-                  description: Healthy, Degraded, NoLeader, Down, Empty, Refused, NodesUnreachable or NoCluster.
+                  description: Healthy, Degraded, Unavailable, NoLeader, Down, Empty, Refused, NodesUnreachable or NoCluster.
                   maxLength: 63
                 message:
                   type: string
@@ -348,7 +356,7 @@ spec:
                             maxLength: 253
                           state:
                             type: string
-                            description: One of leading, standing by, serving, not ready, drained and silent.
+                            description: One of leading, standing by, serving, not ready, drained, silent and unavailable.
                             maxLength: 63
                           machine:
                             type: string
@@ -403,3 +411,11 @@ spec:
                       format: int32
                       description: How many such pods are not in the list.
                       minimum: 0
+                    reason:
+                      type: string
+                      description: The main problem with the lead, the shards or a trial, in one word. Absent if there is none.
+                      maxLength: 63
+                    since:
+                      type: string
+                      format: date-time
+                      description: When that problem began.

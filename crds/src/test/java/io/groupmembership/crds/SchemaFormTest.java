@@ -160,7 +160,8 @@ class SchemaFormTest {
                 .containsExactly("Desired", "Ready", "Leader", "Groups", "Members", "Age");
         assertThat(columns(CrdYaml.cluster(), 1)).containsExactly("Term", "Image", "Reason");
         assertThat(columns(CrdYaml.group(), 0))
-                .containsExactly("Members", "View", "Leader", "Changed", "Age", "Shards", "Pods", "State");
+                .containsExactly(
+                        "Members", "View", "Leader", "Changed", "Age", "Shards", "Pods", "State", "Reason", "Since");
         assertThat(columns(CrdYaml.group(), 1)).containsExactly("Cluster", "Service", "LeaderService", "Names");
     }
 

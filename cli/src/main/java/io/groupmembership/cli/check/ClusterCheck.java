@@ -1,6 +1,7 @@
 package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.groups.ProblemReport;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Refusal;
@@ -9,6 +10,8 @@ import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.GroupProblems;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
@@ -22,6 +25,8 @@ import java.util.stream.Collectors;
 
 /** Checks whether the nodes work, have a majority, survive the next failure, monitor every member, and have room. */
 final class ClusterCheck {
+    private static final int MAX_PROBLEMS = 10;
+
     private final ServerOptions.Target target;
     private final Duration limit;
     private final List<Finding> findings = new ArrayList<>();
@@ -71,6 +76,7 @@ final class ClusterCheck {
                         : Finding.ok("a majority is up; " + nodes.leader() + " leads"));
         live(nodes.nodes());
         members(nodes.nodes(), groups.groups());
+        problems(ProblemReport.read(client, "/v1/problems"));
         groups.groups().forEach(this::shards);
         findings.addAll(LimitsCheck.run(limits));
         findings.addAll(NamespaceCheck.run(client));
@@ -101,6 +107,20 @@ final class ClusterCheck {
             findings.add(Finding.warning(
                     "if one more of the " + size + " nodes fails, nobody can join or be removed",
                     down.isEmpty() ? "run three or five nodes" : "bring back the nodes that are down"));
+        }
+    }
+
+    /** Only warnings: scripts rely on the exit code for the health of the nodes, not for that of applications. */
+    private void problems(GroupProblems found) {
+        for (GroupProblem one : found.problems().stream().limit(MAX_PROBLEMS).toList()) {
+            String what = one.namespace() + "/" + one.group() + ": " + ProblemReport.line(one);
+            String advice = "if that lasts, see gm members " + one.group() + " --namespace " + one.namespace()
+                    + ", and the agents' logs";
+            findings.add(one.severity().equals(GroupProblem.INFO) ? Finding.ok(what) : Finding.warning(what, advice));
+        }
+        if (found.total() > MAX_PROBLEMS) {
+            findings.add(Finding.warning(
+                    "groups have " + Count.of(found.total() - MAX_PROBLEMS, "more problem"), "gm ui lists them"));
         }
     }
 

@@ -12,6 +12,7 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.MemberState;
 import io.groupmembership.protocol.api.SilentMembers;
@@ -76,6 +77,10 @@ public final class MembersCommand implements Callable<Integer> {
         if (!kept.isEmpty()) {
             invocation.err().println("drained until gm drain --undo: " + String.join(", ", kept));
         }
+        List<GroupProblem> problems = ProblemReport.read(
+                        client, ApiPath.group(namespace.namespace(), group) + "/problems")
+                .problems();
+        problems.forEach(problem -> invocation.err().println(ProblemReport.line(problem)));
         Set<Long> silent =
                 named.silent().stream().map(SilentMembers.Silent::incarnation).collect(Collectors.toSet());
         List<String> columns = new ArrayList<>(List.of("MEMBER", "ADDRESS", "INCARNATION", "MONITOR", "STATE"));
@@ -86,6 +91,9 @@ public final class MembersCommand implements Callable<Integer> {
         for (Member member : view.members()) {
             MemberState state =
                     silent.contains(member.incarnation()) ? MemberState.SILENT : member.state(view.leader());
+            if (state == MemberState.LEADING && problems.stream().anyMatch(GroupProblem::stopsLead)) {
+                state = MemberState.UNAVAILABLE;
+            }
             List<Object> row = new ArrayList<>(List.of(
                     member.memberId(), member.address(), member.incarnation(), member.monitor(), state.words()));
             if (output.isWide()) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,30 @@ final class CheckCommandTest {
                             "warning  the state takes 409 of 512 MiB that the smallest heap has room for",
                             "warning  namespace shop has 3 of its 4 groups")
                     .noneMatch(line -> line.contains("of its 4 members"));
+        }
+    }
+
+    @Test
+    void checkAndMembersSayWhyALeaderDoesNotWork() {
+        String problems = """
+        {"total":1,"problems":[{"namespace":"default","group":"jobs","work":"lead","severity":"critical",\
+        "reason":"LeaderStalled","detail":"the leader a runs nothing","since":"%s"}]}\
+        """.formatted(Instant.now().minus(Duration.ofHours(3)));
+        String others = """
+        {"leader":"a","nodes":[],"groups":[],"namespaces":[],"memberIds":[],\
+        "members":[{"memberId":"a","address":"h:1","monitor":"node-1"}]}\
+        """;
+        try (CannedServer server = new CannedServer(exchange -> CannedServer.send(
+                exchange,
+                200,
+                "application/json",
+                exchange.getRequestURI().getPath().endsWith("/problems") ? problems : others))) {
+            String line = "LeaderStalled for 3h: the leader a runs nothing";
+            assertThat(GmRun.of(server.url(), "check").out()).contains("warning  default/jobs: " + line);
+
+            GmRun members = GmRun.of(server.url(), "members", "jobs");
+            assertThat(members.err()).contains(line);
+            assertThat(members.out()).contains("unavailable").doesNotContain("leading");
         }
     }
 

@@ -19,6 +19,9 @@ public final class PodRun {
     /** The key of the uid of the member's pod. */
     public static final String POD_UID = "kubernetes.io/pod-uid";
 
+    /** The key in the metadata by which the operator marks a pod that is being deleted. It gets no new work. */
+    public static final String TERMINATING = "groupmembership.io/terminating";
+
     /**
      * The key of the time at which an agent asked to join, in seconds since 1970. The end times of containers are from
      * the same clock, that of the machine.

@@ -2,6 +2,7 @@ package io.groupmembership.membership;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.LeadPriority;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,6 +195,11 @@ public record Member(
     /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */
     public boolean hasLease() {
         return spec.mode() == HeartbeatMode.UDP;
+    }
+
+    /** Whether its pod is being deleted. Rules of the log must not read this, because older nodes ignore it. */
+    public boolean isTerminating() {
+        return spec.metadata(PodRun.TERMINATING).isPresent();
     }
 
     /** Whether it may get shards, if it asks for some. */

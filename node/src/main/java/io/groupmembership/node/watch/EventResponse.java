@@ -37,11 +37,13 @@ final class EventResponse {
     }
 
     /** Closes the connection at once. A regular close would keep the unsent bytes until the client reads them. */
-static void disconnect(RoutingContext http) {
-var _ = ((ConnectionBase) http.request().connection()).channelHandlerContext().close();
-}
+    static void disconnect(RoutingContext http) {
+        var _ = ((ConnectionBase) http.request().connection())
+                .channelHandlerContext()
+                .close();
+    }
 
-/** Ends the stream and its connection, or answers with the reason if the stream has not begun. */
+    /** Ends the stream and its connection, or answers with the reason if the stream has not begun. */
     void end(Throwable reason) {
         context.runOnContext(_ -> {
             HttpServerResponse response = http.response();

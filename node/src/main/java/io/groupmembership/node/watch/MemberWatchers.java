@@ -108,11 +108,11 @@ class MemberWatchers implements StateListener {
      *
      * @param takePlace runs only for a present member, and may throw a problem. Any other caller gets a single event
      */
-void begin(MemberWatcher watcher, Runnable takePlace) {
+    void begin(MemberWatcher watcher, Runnable takePlace) {
         run(watcher, _ -> {
             // checked first, because a caller must not end the stream of a member that it has no right to
             if (!event(watcher).isLast()) {
-takePlace.run();
+                takePlace.run();
                 Optional.ofNullable(watchers.put(watcher.incarnation, watcher))
                         .ifPresent(earlier -> endHere(earlier, Problems.unavailable("the member has another stream")));
             }

@@ -1,6 +1,5 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KeyPosition;
 import io.groupmembership.membership.state.KeyCursor;
@@ -14,10 +13,10 @@ import io.groupmembership.node.http.Connections;
 import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.Instances;
+import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.Quota;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -74,7 +73,8 @@ public class WatchRoutes {
         this.memberWatchers = memberWatchers;
         this.majority = majority;
         this.stats = stats;
-        this.room = new StreamRoom(Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams()), memory.streams(), stats);
+        this.room = new StreamRoom(
+                Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams()), memory.streams(), stats);
     }
 
     void install(@Observes Router router) {
@@ -205,8 +205,8 @@ public class WatchRoutes {
                 instance);
         boolean stale = Reads.isStale(http);
         StreamRoom.Place place = placeFor(http, stale);
-stats.enter();
-Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
+        stats.enter();
+        Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
         if (instance.isPresent()) {
             rechecks.ofAgent(http, end);
@@ -220,25 +220,26 @@ Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the strea
 
     /** Throws a problem if this node can't serve another stream now. */
     private void takePlace(RoutingContext http, boolean stale) {
-StreamRoom.Place place = placeFor(http, stale);
-try {
-room.take(place, false);
-} catch (ProblemException full) {
-Watcher.closeConnectionAfterResponse(http);
-throw full;
-}
-stats.enter();
-}
+        StreamRoom.Place place = placeFor(http, stale);
+        try {
+            room.take(place, false);
+        } catch (ProblemException full) {
+            Watcher.closeConnectionAfterResponse(http);
+            throw full;
+        }
+        stats.enter();
+    }
 
-/** The place is not taken yet. Throws a problem if the stream needs a majority that this node has lost. */
-private StreamRoom.Place placeFor(RoutingContext http, boolean stale) {
+    /** The place is not taken yet. Throws a problem if the stream needs a majority that this node has lost. */
+    private StreamRoom.Place placeFor(RoutingContext http, boolean stale) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout
             Watcher.closeConnectionAfterResponse(http);
             throw MajorityCheck.refusal();
         }
-        StreamRoom.Place place = new StreamRoom.Place(Connections.bytesOf(http.request()), () -> EventResponse.disconnect(http));
-Answers.whenOver(http, () -> room.release(place));
-return place;
+        StreamRoom.Place place =
+                new StreamRoom.Place(Connections.bytesOf(http.request()), () -> EventResponse.disconnect(http));
+        Answers.whenOver(http, () -> room.release(place));
+        return place;
     }
 }

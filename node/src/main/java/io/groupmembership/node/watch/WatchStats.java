@@ -37,8 +37,8 @@ public class WatchStats {
     }
 
     void enter() {
-watchers.incrementAndGet();
-}
+        watchers.incrementAndGet();
+    }
 
     void countRefusal() {
         refused.increment();

@@ -201,7 +201,8 @@ class RightsApiTest {
                     case MEMBER ->
                         path.matches(GROUP + "/(members(:batch)?|members/pod-1.*|removals/pod-1)")
                                 || (call.reads()
-                                        && path.matches(GROUP + "(/policy|/shards|/silent|/drains|/prometheus)?"));
+                                        && path.matches(
+                                                GROUP + "(/policy|/shards|/silent|/problems|/drains|/prometheus)?"));
                     case ADMINISTRATOR -> true;
                 };
     }

@@ -8,13 +8,18 @@ import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.not;
 import static org.hamcrest.Matchers.nullValue;
 
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.protocol.api.Problem;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
 import io.restassured.response.ValidatableResponse;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class AmendApiTest {
     private final String path = "/v1/namespaces/default/groups/amend-" + UUID.randomUUID();
+
+    @Inject
+    InMemoryReplica replica;
 
     private int join(String memberId, String more) {
         return given().contentType("application/json")
@@ -111,6 +119,27 @@ class AmendApiTest {
         amend("a", "{\"metadata\":{\"groupmembership.io/priority\":\"high\"}}")
                 .statusCode(400)
                 .body("field", equalTo("metadata.groupmembership.io/priority"));
+    }
+
+    @Test
+    void aTerminatingLeaderKeepsTheLeadButGainsNoWork() {
+        String uid = "\"kubernetes.io/pod-uid\":\"" + UUID.randomUUID() + "\"";
+        int a = join(
+                "a", ",\"heartbeat\":\"udp\",\"instance\":\"" + UUID.randomUUID() + "\",\"metadata\":{" + uid + "}");
+        given().contentType("application/json").body("{\"count\":4}").put(path + "/shards");
+        GroupKey group = new GroupKey("default", path.substring(path.lastIndexOf('/') + 1));
+        replica.submitTogether(List.of(new Command.ReportShards(group, "a", a, 4, List.of(), Optional.empty())));
+        given().get(path + "/shards").then().body("takers", equalTo(1));
+        String mark = "{\"metadata\":{\"groupmembership.io/terminating\":\"true\"";
+
+        amend("a", mark + "}}").statusCode(400);
+        amend("a", mark + "," + uid + "}}").statusCode(200).body("leadOrder", equalTo(a));
+
+        given().get(path + "/shards").then().body("takers", equalTo(0));
+        amend("a", "{\"lead\":false,\"token\":" + a + "}").statusCode(200);
+        amend("a", "{\"lead\":true}").statusCode(503);
+        amend("a", "{\"drained\":false}").statusCode(400);
+        amend("a", "{\"metadata\":{" + uid + "}}").statusCode(400);
     }
 
     @Test

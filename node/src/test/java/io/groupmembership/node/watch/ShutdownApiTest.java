@@ -1,6 +1,5 @@
 package io.groupmembership.node.watch;
 
-import java.util.UUID;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -84,41 +84,46 @@ class ShutdownApiTest {
     }
 
     @Test
-@Order(2)
-void agentsTakeThePlacesOfWatchersButAMadeUpInstanceDoesNot() {
-try (EventClient client = new EventClient(RestAssured.port, 8)) {
-Stream older = client.open("/v1/watch", Optional.empty()).join();
-Stream newer = client.open("/v1/namespaces/other/kv?watch=true", Optional.empty()).join();
-String ofAgent = joinAgent("a");
-long refused = stats.refused();
+    @Order(2)
+    void agentsTakeThePlacesOfWatchersButAMadeUpInstanceDoesNot() {
+        try (EventClient client = new EventClient(RestAssured.port, 8)) {
+            Stream older = client.open("/v1/watch", Optional.empty()).join();
+            Stream newer = client.open("/v1/namespaces/other/kv?watch=true", Optional.empty())
+                    .join();
+            String ofAgent = joinAgent("a");
+            long refused = stats.refused();
 
-Stream madeUp = client.open(ofAgent.replaceAll("instance=.*", "instance=" + UUID.randomUUID()), Optional.empty()).join();
-await().until(() -> madeUp.ended);
-assertThat(stats.refused()).isEqualTo(refused);
+            Stream madeUp = client.open(
+                            ofAgent.replaceAll("instance=.*", "instance=" + UUID.randomUUID()), Optional.empty())
+                    .join();
+            await().until(() -> madeUp.ended);
+            assertThat(stats.refused()).isEqualTo(refused);
 
-Stream agent = client.open(ofAgent, Optional.empty()).join();
-await().until(() -> newer.ended && !agent.events.isEmpty());
-assertThat(older.ended).isFalse();
+            Stream agent = client.open(ofAgent, Optional.empty()).join();
+            await().until(() -> newer.ended && !agent.events.isEmpty());
+            assertThat(older.ended).isFalse();
 
-client.open(joinAgent("b"), Optional.empty()).join();
-await().until(() -> older.ended);
-given().get(joinAgent("c")).then().statusCode(503);
-assertThat(agent.ended).isFalse();
-}
-await().until(() -> stats.watchers() == 0);
-}
+            client.open(joinAgent("b"), Optional.empty()).join();
+            await().until(() -> older.ended);
+            given().get(joinAgent("c")).then().statusCode(503);
+            assertThat(agent.ended).isFalse();
+        }
+        await().until(() -> stats.watchers() == 0);
+    }
 
-/** Returns the path of its stream. */
-private static String joinAgent(String memberId) {
-String group = "/v1/namespaces/default/groups/agents";
-String instance = UUID.randomUUID().toString();
-long incarnation = given().contentType("application/json")
-.body(Map.of("memberId", memberId, "address", "127.0.0.1:9", "heartbeat", "udp", "instance", instance))
-.post(group + "/members").jsonPath().getLong("incarnation");
-return group + "?watch=true&memberId=" + memberId + "&incarnation=" + incarnation + "&instance=" + instance;
-}
+    /** Returns the path of its stream. */
+    private static String joinAgent(String memberId) {
+        String group = "/v1/namespaces/default/groups/agents";
+        String instance = UUID.randomUUID().toString();
+        long incarnation = given().contentType("application/json")
+                .body(Map.of("memberId", memberId, "address", "127.0.0.1:9", "heartbeat", "udp", "instance", instance))
+                .post(group + "/members")
+                .jsonPath()
+                .getLong("incarnation");
+        return group + "?watch=true&memberId=" + memberId + "&incarnation=" + incarnation + "&instance=" + instance;
+    }
 
-/** Fails if the node leaves it to the client to close the connection. */
+    /** Fails if the node leaves it to the client to close the connection. */
     private static String answerUntilClosed(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), RestAssured.port)) {
             socket.setSoTimeout(10_000);
@@ -129,7 +134,7 @@ return group + "?watch=true&memberId=" + memberId + "&incarnation=" + incarnatio
 
     @Test
     @Order(3)
-void aNodeThatShutsDownEndsItsStreamsAndTakesNothingOn() {
+    void aNodeThatShutsDownEndsItsStreamsAndTakesNothingOn() {
         try (EventClient client = new EventClient(RestAssured.port, 4)) {
             Stream stream = client.open("/v1/namespaces/default/groups/g?watch=true", Optional.empty())
                     .join();

@@ -1,6 +1,7 @@
 package io.groupmembership.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.node.http.Quota;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,33 +9,33 @@ import org.junit.jupiter.api.Test;
 
 class StreamRoomTest {
 
-private final Quota heap = new Quota(30);
-private final StreamRoom room = new StreamRoom(100, heap, new WatchStats());
-private final List<String> disconnected = new ArrayList<>();
+    private final Quota heap = new Quota(30);
+    private final StreamRoom room = new StreamRoom(100, heap, new WatchStats());
+    private final List<String> disconnected = new ArrayList<>();
 
-private StreamRoom.Place place(String name, long bytes) {
-return new StreamRoom.Place(bytes, () -> disconnected.add(name));
-}
+    private StreamRoom.Place place(String name, long bytes) {
+        return new StreamRoom.Place(bytes, () -> disconnected.add(name));
+    }
 
-@Test
-void anAgentEndsAsManyWatchersAsItsHeapNeeds() {
-List<StreamRoom.Place> watchers = List.of(place("a", 10), place("b", 10), place("c", 10));
-watchers.forEach(watcher -> room.take(watcher, false));
+    @Test
+    void anAgentEndsAsManyWatchersAsItsHeapNeeds() {
+        List<StreamRoom.Place> watchers = List.of(place("a", 10), place("b", 10), place("c", 10));
+        watchers.forEach(watcher -> room.take(watcher, false));
 
-room.take(place("agent", 15), true);
+        room.take(place("agent", 15), true);
 
-assertThat(disconnected).containsExactly("c", "b");
-watchers.forEach(room::release);
-assertThat(heap.used()).isEqualTo(15);
-}
+        assertThat(disconnected).containsExactly("c", "b");
+        watchers.forEach(room::release);
+        assertThat(heap.used()).isEqualTo(15);
+    }
 
-@Test
-void anAgentThatHasLeftBeforeItsTurnTakesNothing() {
-StreamRoom.Place agent = place("agent", 15);
-room.release(agent);
+    @Test
+    void anAgentThatHasLeftBeforeItsTurnTakesNothing() {
+        StreamRoom.Place agent = place("agent", 15);
+        room.release(agent);
 
-room.take(agent, true);
+        room.take(agent, true);
 
-assertThat(heap.used()).isZero();
-}
+        assertThat(heap.used()).isZero();
+    }
 }

@@ -1,16 +1,20 @@
 package io.groupmembership.operator.evidence;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.operator.pod.PodDirectory;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.api.Member;
+import io.groupmembership.protocol.api.View;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +25,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +32,14 @@ import org.slf4j.LoggerFactory;
  * Tells the nodes of a cluster which pods are drained or ready to lead, if the nodes' information is out of date. This matters
  * only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
  *
- * <p>A sidecar with a check reports readiness itself. A terminating pod in a group with shards is drained too: its
- * sidecar learns of the end only after the application, and would inherit shards until then.
+ * <p>A sidecar with a check reports readiness itself. The sidecar of a terminating pod learns of the end only after the
+ * application, and would inherit work until then. So such a pod is marked, which takes its shards, and drained unless it
+ * leads: a drain would stop the leader's command without its hook and its grace period.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
+
+    private static final JsonMapper JSON = new JsonMapper();
 
     private final PodDirectory pods;
     private final GroupMirror mirror;
@@ -46,8 +52,8 @@ public final class ReadinessReporter implements AutoCloseable {
      */
     private final Map<UUID, Boolean> drains = new ConcurrentHashMap<>();
 
-    /** The terminating pods that need no drain, so that each costs one read at most. Only the thread of {@link #changed} uses this. */
-    private final Set<UUID> withoutShards = new HashSet<>();
+    /** The terminating pods that were reported, so that later views cost no request. Only the thread of {@link #changed} uses this. */
+    private final Set<UUID> terminating = new HashSet<>();
 
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
@@ -72,13 +78,12 @@ public final class ReadinessReporter implements AutoCloseable {
 
     private void check(List<UUID> uids) {
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
-        Map<GroupKey, Boolean> haveShards = new HashMap<>();
         for (UUID uid : uids) {
             try {
                 Optional<PodInfo> pod = pods.byUid(uid);
                 if (pod.isEmpty()) {
                     drains.remove(uid);
-                    withoutShards.remove(uid);
+                    terminating.remove(uid);
                     continue;
                 }
                 GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
@@ -86,12 +91,9 @@ public final class ReadinessReporter implements AutoCloseable {
                         members.computeIfAbsent(group, mirror::podMembers).get(uid);
                 if (member != null && !pod.get().terminating()) {
                     report(group, member, pod.get());
-                } else if (member != null && !member.isDrained() && !withoutShards.contains(uid)) {
-                    if (hasShards(group, haveShards)) {
-                        tell(group, member, Map.of("drained", true));
-                    } else {
-                        withoutShards.add(uid);
-                    }
+                } else if (member != null && needsReportOfEnd(group, member, pod.get())) {
+                    reportEnd(group, member, pod.get());
+                    terminating.add(uid);
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.info(
@@ -107,13 +109,42 @@ public final class ReadinessReporter implements AutoCloseable {
         }
     }
 
-    private boolean hasShards(GroupKey group, Map<GroupKey, Boolean> known) throws IOException, InterruptedException {
-        Boolean answer = known.get(group);
-        if (answer == null) {
-            answer = mirror.hasShards(group);
-            known.put(group, answer);
+    /** A pod without an agent gets no work anyway. */
+    private boolean needsReportOfEnd(GroupKey group, MirroredMember member, PodInfo pod) {
+        boolean isSettled = member.isDrained() || (mirror.leads(group, member) && mayKeepLead(member, pod));
+        return !(pod.wayIn() instanceof WayIn.Operator) && !(isSettled && terminating.contains(pod.uid()));
+    }
+
+    /** A release that has never worked does not hold up its own rollback. */
+    private static boolean mayKeepLead(MirroredMember member, PodInfo pod) {
+        return !pod.drained()
+                && (member.isReady()
+                        || pod.lead()
+                                .trial()
+                                .filter(trial -> !trial.state().equals("passed"))
+                                .isEmpty());
+    }
+
+    /** The nodes say who leads. A pod that gains the lead after their answer was already terminating, and loses it again. */
+    private void reportEnd(GroupKey group, MirroredMember member, PodInfo pod)
+            throws IOException, InterruptedException {
+        Optional<View> view = mirror.latestViewOf(group, pod.uid());
+        Optional<Member> listed = view.stream()
+                .flatMap(one -> one.members().stream())
+                .filter(one -> one.incarnation() == member.incarnation())
+                .findFirst();
+        if (listed.isEmpty()) {
+            return;
         }
-        return answer;
+        boolean keepsLead = view.map(View::leader).equals(Optional.of(member.memberId())) && mayKeepLead(member, pod);
+        Map<String, String> marked = new TreeMap<>(listed.get().metadata());
+        marked.put(PodRun.TERMINATING, "true");
+        int status = tell(
+                group, member, keepsLead ? Map.of("metadata", marked) : Map.of("metadata", marked, "drained", true));
+        // older nodes refuse the mark, so only a drain keeps shards away
+        if (status == 400 && (!keepsLead || mirror.hasShards(group))) {
+            tell(group, member, Map.of("drained", true));
+        }
     }
 
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
@@ -144,17 +175,15 @@ public final class ReadinessReporter implements AutoCloseable {
                         && !pod.lead().checked());
     }
 
-    /** The incarnation may have left in the meantime: then there is nothing to report. */
-    private void tell(GroupKey group, MirroredMember member, Map<String, Boolean> fields)
+    /** Returns the status. The incarnation may have left in the meantime: then there is nothing to report. */
+    private int tell(GroupKey group, MirroredMember member, Map<String, ?> fields)
             throws IOException, InterruptedException {
         String path = "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/"
                 + member.memberId() + "?incarnation=" + member.incarnation();
-        byte[] body = fields.entrySet().stream()
-                .map(field -> "\"" + field.getKey() + "\":" + field.getValue())
-                .collect(Collectors.joining(",", "{", "}"))
-                .getBytes(StandardCharsets.UTF_8);
+        byte[] body = JSON.writeValueAsBytes(fields);
         int status = node.ask(new Request("POST", path, Map.of(), body), answer -> {
             boolean over = answer.status() == 404
+                    || (answer.status() == 400 && fields.containsKey("metadata"))
                     || (answer.status() == 409 && !answer.code().equals("older-node"));
             if (answer.status() != 200 && !over) {
                 throw new IOException(answer.described());
@@ -162,6 +191,7 @@ public final class ReadinessReporter implements AutoCloseable {
             return answer.status();
         });
         LOG.debug("{} {}: {}, status {}", group, member.memberId(), fields, status);
+        return status;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Optional;
  *     been read since the operator started
  * @param token the fencing token of its leader
  * @param roster its members and pods; empty unless the object belongs to this cluster
+ * @param problems with its work, the worst first
  * @param awaited whether pods should join it in this cluster
  * @param reach whether the nodes can be read now
  * @param object the object of that name, if there is one
@@ -33,6 +34,7 @@ record GroupFacts(
         Optional<GroupSummary> group,
         Optional<Long> token,
         Roster roster,
+        List<WorkProblem> problems,
         boolean awaited,
         Reach reach,
         Optional<GroupObject> object,

@@ -6,11 +6,14 @@ import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.follow.GroupSummary;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a group's status that people read first: its state, the reasons, and who is in. */
@@ -39,12 +42,17 @@ final class GroupHealth {
         GroupSummary group = facts.group().get();
         Optional<String> refusal =
                 failed(status, Set.of(GroupStatus.READY)).stream().findFirst();
-        List<String> faults = faults(status, group, roster);
-        String message = refusal.orElseGet(() -> faults.isEmpty() ? states(roster, false) : String.join("; ", faults));
+        List<WorkProblem> problems = group.members() == 0 ? List.of() : facts.problems();
+        Optional<WorkProblem> worst = problems.stream().findFirst();
+        List<String> faults = faults(status, group, roster, problems);
+        String message = refusal.orElseGet(() -> Stream.concat(
+                        problems.stream().map(WorkProblem::message),
+                        faults.isEmpty() ? Stream.of(states(roster, false)) : faults.stream())
+                .collect(Collectors.joining("; ")));
         boolean shardsAreKnown =
                 facts.shards().map(seen -> seen.status().isPresent()).orElse(true);
         return status.toBuilder()
-                .state(refusal.isPresent() ? GroupState.REFUSED : state(group, roster, faults))
+                .state(refusal.isPresent() ? GroupState.REFUSED : state(group, roster, faults, worst))
                 .message(message.substring(0, Math.min(message.length(), MESSAGE_CHARACTERS)))
                 .pods(roster.pods() - roster.podsOut() + "/" + roster.pods())
                 .current(new CurrentGroup(
@@ -59,25 +67,40 @@ final class GroupHealth {
                         roster.listed(),
                         more(group.members(), roster.listed()),
                         roster.out(),
-                        more(roster.podsOut(), roster.out())))
+                        more(roster.podsOut(), roster.out()),
+                        worst.map(WorkProblem::reason).orElse(null),
+                        worst.map(one -> since(one, status, facts.now())).orElse(null)))
                 .build();
     }
 
-    private static String state(GroupSummary group, Roster roster, List<String> faults) {
+    /** It stays as long as the reason does, because each node has a slightly different time. */
+    private static Instant since(WorkProblem problem, GroupStatus before, Instant now) {
+        return Optional.ofNullable(before.current())
+                .filter(current -> problem.reason().equals(current.reason()))
+                .map(CurrentGroup::since)
+                .or(problem::since)
+                .orElse(now.truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private static String state(GroupSummary group, Roster roster, List<String> faults, Optional<WorkProblem> worst) {
         if (group.members() == 0) {
             return roster.pods() == 0 ? GroupState.EMPTY : GroupState.DOWN;
         }
         if (group.leader().isEmpty()) {
             return GroupState.NO_LEADER;
         }
-        return faults.isEmpty() ? GroupState.HEALTHY : GroupState.DEGRADED;
+        return worst.map(WorkProblem::state)
+                .filter(state -> !state.equals(GroupState.HEALTHY))
+                .orElse(faults.isEmpty() ? GroupState.HEALTHY : GroupState.DEGRADED);
     }
 
-    private static List<String> faults(GroupStatus status, GroupSummary group, Roster roster) {
+    private static List<String> faults(
+            GroupStatus status, GroupSummary group, Roster roster, List<WorkProblem> problems) {
         List<String> faults = new ArrayList<>();
         if (group.members() == 0) {
             faults.add("the group has no members");
-        } else if (group.leader().isEmpty()) {
+        } else if (group.leader().isEmpty()
+                && problems.stream().noneMatch(one -> one.reason().equals("NoCandidate"))) {
             faults.add("no member may lead: each is drained, not ready, or has no sidecar");
         }
         if (roster.podsOut() > 0) {

@@ -14,6 +14,7 @@ import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.AnyNode;
 import io.groupmembership.protocol.api.Namespaces;
+import io.groupmembership.protocol.api.View;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -219,6 +220,18 @@ public final class GroupMirror implements AutoCloseable {
     /** Asks the nodes, because a group can have shards that its object does not name. */
     public boolean hasShards(GroupKey group) throws IOException, InterruptedException {
         return api.hasShards(group);
+    }
+
+    /** Asks the nodes for the group's leader, and for the member that is this pod. The mirror may be behind. */
+    public Optional<View> latestViewOf(GroupKey group, UUID pod) throws IOException, InterruptedException {
+        return api.viewOf(group, pod);
+    }
+
+    /** Whether this member leads in the last known view. */
+    public boolean leads(GroupKey group, MirroredMember member) {
+        return follower.read(groups -> groups.leader(group))
+                .filter(leader -> leader.incarnation() == member.incarnation())
+                .isPresent();
     }
 
     /** The members in a group's last known view that are pods, by the pod's UID, in join order. */

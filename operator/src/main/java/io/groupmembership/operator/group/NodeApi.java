@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.protocol.PodRun;
+import io.groupmembership.protocol.api.GroupProblems;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.LeadRequest;
 import io.groupmembership.protocol.api.Leaders;
 import io.groupmembership.protocol.api.Policy;
@@ -14,10 +17,12 @@ import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.ShardSettings;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.api.SilentMembers;
+import io.groupmembership.protocol.api.View;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Sets policies, shards and leaders at the nodes, and asks who is silent, and why memberships and terms ended. */
@@ -124,6 +129,18 @@ final class NodeApi {
     /** Empty if the nodes keep no such record. */
     Optional<Leaders> leaders(GroupKey group) throws InterruptedException, IOException {
         return get(path(group) + "/leaders", Leaders.class).filter(Leaders::recorded);
+    }
+
+    /** The view with only the member that is this pod. */
+    Optional<View> viewOf(GroupKey group, UUID pod) throws InterruptedException, IOException {
+        return get(path(group) + "?metadata=" + PodRun.POD_UID + ":" + pod, View.class);
+    }
+
+    /** None if the nodes can't be reached, or are too old to know. */
+    List<GroupProblem> problems() throws InterruptedException {
+        return find("/v1/problems", GroupProblems.class)
+                .map(GroupProblems::problems)
+                .orElse(List.of());
     }
 
     /** None if the nodes can't be reached. */

@@ -44,6 +44,7 @@ record Roster(
         private final Map<UUID, PodInfo> unmatched = new HashMap<>();
         private final int pods;
         private final Optional<MirroredMember> leader;
+        private final boolean leaderIsUnavailable;
         private final Set<Long> silent;
         private final Optional<Map<Long, Integer>> shards;
         private final Map<MemberState, Integer> states = new EnumMap<>(MemberState.class);
@@ -59,11 +60,13 @@ record Roster(
         Builder(
                 List<PodInfo> labelled,
                 Optional<MirroredMember> leader,
+                boolean leaderIsUnavailable,
                 Set<Long> silent,
                 Optional<Map<Long, Integer>> shards) {
             labelled.forEach(pod -> unmatched.put(pod.uid(), pod));
             this.pods = (int) labelled.stream().filter(PodInfo::isWanted).count();
             this.leader = leader;
+            this.leaderIsUnavailable = leaderIsUnavailable;
             this.silent = silent;
             this.shards = shards;
         }
@@ -72,6 +75,9 @@ record Roster(
             PodInfo pod = member.podUid().map(unmatched::remove).orElse(null);
             boolean leads = leader.isPresent() && leader.get().incarnation() == member.incarnation();
             MemberState state = silent.contains(member.incarnation()) ? MemberState.SILENT : state(member, pod, leads);
+            if (state == MemberState.LEADING && leaderIsUnavailable) {
+                state = MemberState.UNAVAILABLE;
+            }
             states.merge(state, 1, Integer::sum);
             Optional<Integer> owned = shards.map(all -> all.getOrDefault(member.incarnation(), 0));
             ownedShards += owned.orElse(0);

@@ -6,9 +6,11 @@ import io.groupmembership.operator.group.follow.Departure;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.SilentMembers;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Knows who does not answer heartbeats: the members that are missing some now, and the pods that were removed for it.
+ * It also knows the problems that the nodes see in groups.
  * It asks the nodes again and again, because a missed heartbeat is not a view.
  */
 final class Silences implements WriteScheduler.Work<ClusterKey> {
@@ -28,6 +31,8 @@ final class Silences implements WriteScheduler.Work<ClusterKey> {
 
     /** Incarnations by group. */
     private volatile Map<GroupKey, Set<Long>> silent = Map.of();
+
+    private volatile Map<GroupKey, List<GroupProblem>> problems = Map.of();
 
     /** The run that each pod had when it was removed as crashed, although the kubelet said that it was running. */
     private final Map<UUID, String> removed = new ConcurrentHashMap<>();
@@ -40,6 +45,10 @@ final class Silences implements WriteScheduler.Work<ClusterKey> {
 
     Set<Long> of(GroupKey group) {
         return silent.getOrDefault(group, Set.of());
+    }
+
+    List<GroupProblem> problemsOf(GroupKey group) {
+        return problems.getOrDefault(group, List.of());
     }
 
     /** Whether the last removal of the pod's present run was for silence. */
@@ -70,10 +79,18 @@ final class Silences implements WriteScheduler.Work<ClusterKey> {
                     .collect(Collectors.groupingBy(
                             one -> new GroupKey(one.namespace(), one.group()),
                             Collectors.mapping(SilentMembers.Silent::incarnation, Collectors.toSet())));
-            Stream.concat(before.keySet().stream(), silent.keySet().stream())
-                    .filter(group -> !of(group).equals(before.get(group)))
-                    .forEach(statusChanged);
+            reportChanges(before, silent);
+            Map<GroupKey, List<GroupProblem>> earlier = problems;
+            problems = nodes.problems().stream()
+                    .collect(Collectors.groupingBy(one -> new GroupKey(one.namespace(), one.group())));
+            reportChanges(earlier, problems);
             return Outcome.AGAIN;
         });
+    }
+
+    private <T> void reportChanges(Map<GroupKey, T> before, Map<GroupKey, T> after) {
+        Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .filter(group -> !Objects.equals(before.get(group), after.get(group)))
+                .forEach(statusChanged);
     }
 }

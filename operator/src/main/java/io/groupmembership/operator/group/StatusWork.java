@@ -124,11 +124,13 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
             GroupSummary summary =
                     groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE);
             Optional<MirroredMember> leader = groups.leader(key);
+            List<WorkProblem> problems = WorkProblem.of(silences.problemsOf(key), leader, pods);
             return new Seen(
                     groups.isComplete() ? Optional.of(summary) : Optional.empty(),
                     leader.map(MirroredMember::leadOrder),
-                    own.map(named -> roster(named, groups, pods, leader, summary.members()))
-                            .orElse(Roster.EMPTY));
+                    own.map(named -> roster(named, groups, pods, leader, problems, summary.members()))
+                            .orElse(Roster.EMPTY),
+                    problems);
         });
         return new GroupFacts(
                 cluster.key(),
@@ -136,6 +138,7 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 seen.group(),
                 seen.token(),
                 seen.roster(),
+                seen.problems(),
                 !awaited.isEmpty(),
                 reach.get(),
                 object,
@@ -183,17 +186,23 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
                 .findFirst();
     }
 
-    private record Seen(Optional<GroupSummary> group, Optional<Long> token, Roster roster) {}
+    private record Seen(
+            Optional<GroupSummary> group, Optional<Long> token, Roster roster, List<WorkProblem> problems) {}
 
     private Roster roster(
             GroupObject object,
             MirroredGroups groups,
             List<PodInfo> pods,
             Optional<MirroredMember> leader,
+            List<WorkProblem> problems,
             int members) {
         GroupKey key = object.key();
         Roster.Builder roster = new Roster.Builder(
-                pods, leader, silences.of(key), shards.seen(object).flatMap(ShardsSeen::owned));
+                pods,
+                leader,
+                WorkProblem.stopLeader(problems),
+                silences.of(key),
+                shards.seen(object).flatMap(ShardsSeen::owned));
         groups.forEachMember(key, roster::add);
         Optional<PodAbsence> refusal = cluster.refusalOfMembers(object, members);
         return roster.build(pod -> PodAbsence.of(pod, cluster.key(), silences.wasRemoved(pod), refusal));

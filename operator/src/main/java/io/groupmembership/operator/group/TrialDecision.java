@@ -91,10 +91,12 @@ record TrialDecision(List<Contender> pods, boolean preempts, Instant now) {
     Step next() {
         Optional<Contender> tried =
                 wanted().filter(one -> one.state().phase().isUnderWay()).findFirst();
+        // a move would cut its hook and its grace period short
+        boolean leaderTerminates = pods.stream().anyMatch(one -> one.leads && one.pod.terminating());
         return pass().or(() -> tried.flatMap(this::advance))
                 .or(() -> hold(tried))
-                .or(() -> tried.isEmpty() ? begin() : Optional.empty())
-                .or(() -> tried.filter(one -> one.is(Phase.WAITING) && one.canLead())
+                .or(() -> tried.isEmpty() && !leaderTerminates ? begin() : Optional.empty())
+                .or(() -> tried.filter(one -> one.is(Phase.WAITING) && one.canLead() && !leaderTerminates)
                         .map(one -> new Step.MoveLead(one.pod)))
                 .orElse(new Step.Nothing(tried.isPresent()));
     }
@@ -184,9 +186,10 @@ record TrialDecision(List<Contender> pods, boolean preempts, Instant now) {
 
     private Optional<Step> fail(Contender tried, String why) {
         PodInfo pod = tried.pod;
-        return Optional.of(enter(
-                tried,
-                TrialState.of(Phase.FAILED),
+        return Optional.of(new Step.Annotate(
+                pod,
+                PodTrial.STATE_ANNOTATION,
+                TrialState.of(Phase.FAILED).text() + " because " + why,
                 Optional.of(new Report(
                         EventWriter.Type.WARNING,
                         "TrialFailed",
@@ -194,7 +197,7 @@ record TrialDecision(List<Contender> pods, boolean preempts, Instant now) {
                                 + (hasEstablished() ? ", and the previous revision leads again" : "")
                                 + ". See kubectl logs -n " + pod.namespace() + " " + pod.name() + " -c "
                                 + pod.memberContainers().getFirst()
-                                + (tried.restarts() > 0 ? " --previous" : "")
+                                + (tried.restarts() > 0 || crash(tried).isPresent() ? " --previous" : "")
                                 + ". Delete the pod to try again, or to let a StatefulSet go on"))));
     }
 

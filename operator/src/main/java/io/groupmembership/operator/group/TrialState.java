@@ -19,6 +19,7 @@ record TrialState(Phase phase, Instant since, int restarts) {
         LEADING,
         /** It has lost the lead. The kubelet's report of the cause may still be on its way. */
         LOST,
+        /** In the annotation, the reason follows. */
         FAILED,
         /** It, or another pod of its revision. */
         PASSED;

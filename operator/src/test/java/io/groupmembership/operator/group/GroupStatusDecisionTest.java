@@ -47,6 +47,7 @@ final class GroupStatusDecisionTest {
     private static final class Facts {
         private Optional<GroupSummary> group = Optional.of(TWO);
         private Roster roster = Roster.EMPTY;
+        private List<WorkProblem> problems = List.of();
         private boolean awaited;
         private Reach reach = Reach.CONNECTED;
         private Optional<GroupObject> object = Optional.empty();
@@ -65,6 +66,7 @@ final class GroupStatusDecisionTest {
                     group,
                     group.flatMap(GroupSummary::leader).map(_ -> 17L),
                     roster,
+                    problems,
                     awaited,
                     reach,
                     object,
@@ -141,6 +143,21 @@ final class GroupStatusDecisionTest {
         assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
         facts.policy = new PolicyState.Refused(new Policy(100L, 2, 1), "too many heartbeats");
         assertThat(state()).isEqualTo("0/0 Refused: too many heartbeats");
+    }
+
+    @Test
+    void aProblemOfTheLeaderDecidesTheStateAndKeepsItsTime() {
+        facts.object = of(CLUSTER, false);
+        facts.problems = List.of(new WorkProblem("LeaderPodGone", "the pod is gone", "Unavailable", Optional.empty()));
+        assertThat(state()).contains("Unavailable: the pod is gone");
+        assertThat(facts.patched().current()).extracting("reason", "since").containsExactly("LeaderPodGone", NOW);
+
+        facts.settle();
+        facts.now = NOW.plusSeconds(9);
+        assertThat(facts.decide()).isEqualTo(Nothing.AT_ALL);
+
+        facts.problems = List.of();
+        assertThat(facts.patched().current()).extracting("reason", "since").containsOnlyNulls();
     }
 
     @Test

@@ -89,7 +89,7 @@ final class OrphanDecisionTest {
                 .members(2)
                 .leader("a")
                 .memberIds(List.of("a", "b"))
-                .current(new CurrentGroup(2, "a", "12/12", "a,b", null, null, null, null))
+                .current(new CurrentGroup(2, "a", "12/12", "a,b", List.of(), null, List.of(), null, null, null))
                 .build());
 
         GroupStatus status =

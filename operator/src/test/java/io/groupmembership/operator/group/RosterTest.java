@@ -25,7 +25,7 @@ final class RosterTest {
     private static final ClusterKey CLUSTER = new ClusterKey("platform", "gm");
     private static final ContainerState RUNNING = new ContainerState.Running();
 
-    private static PodInfo pod(int number, boolean ready, boolean terminating, ContainerState state) {
+    static PodInfo pod(int number, boolean ready, boolean terminating, ContainerState state) {
         var crash = new ContainerState.Terminated("c", "OOMKilled", 137);
         return new PodInfo(
                 "shop",
@@ -64,8 +64,8 @@ final class RosterTest {
         List<PodInfo> pods = IntStream.rangeClosed(1, 10_100)
                 .mapToObj(number -> pod(number, number != 9_000, false, RUNNING))
                 .toList();
-        var builder =
-                new Roster.Builder(pods, Optional.of(member(7_000)), Set.of(9_500L), Optional.of(Map.of(7_000L, 3)));
+        var builder = new Roster.Builder(
+                pods, Optional.of(member(7_000)), false, Set.of(9_500L), Optional.of(Map.of(7_000L, 3)));
         IntStream.rangeClosed(1, 10_000).mapToObj(RosterTest::member).forEach(builder::add);
         builder.add(
                 new MirroredMember("vm", 20_000, Optional.empty(), 0, "vm:80", new LeadStatus(true, true, 0, false)));
@@ -99,7 +99,7 @@ final class RosterTest {
                 pod(4, true, false, RUNNING),
                 pod(5, true, true, RUNNING));
 
-        Roster roster = new Roster.Builder(pods, Optional.empty(), Set.of(), Optional.empty())
+        Roster roster = new Roster.Builder(pods, Optional.empty(), false, Set.of(), Optional.empty())
                 .build(pod -> PodAbsence.of(pod, CLUSTER, pod.name().equals("p3"), Optional.empty()));
 
         assertThat(roster.pods()).isEqualTo(4);

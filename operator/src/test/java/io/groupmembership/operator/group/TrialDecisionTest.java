@@ -30,6 +30,7 @@ class TrialDecisionTest {
         final Map<String, String> annotations = new HashMap<>();
         boolean hasTrial = true;
         boolean ready;
+        boolean terminating;
         boolean answers = true;
         int restarts;
         int priority;
@@ -86,7 +87,7 @@ class TrialDecisionTest {
                 List.of(),
                 "Running",
                 true,
-                false,
+                model.terminating,
                 "",
                 "",
                 "",
@@ -154,6 +155,36 @@ class TrialDecisionTest {
         assertThat(at(0)).isEqualTo("b1");
         leader = "b1";
         assertThat(at(1)).isEmpty();
+    }
+
+    @Test
+    void aTrialWaitsUntilATerminatingLeaderHasEnded() {
+        passed("a1").terminating = true;
+        passed("a2");
+        add("b1");
+        assertThat(at(0)).isEmpty();
+
+        leader = "a2";
+        assertThat(at(20)).isEqualTo("b1");
+    }
+
+    @Test
+    void theGroupShowsATrialAndWhyItHasFailed() {
+        b1IsOnTrial();
+        assertThat(problems()).singleElement().extracting("reason", "state").containsExactly("OnTrial", "Healthy");
+
+        add("b1").restarts = 1;
+        at(2);
+        assertThat(problems())
+                .map(WorkProblem::message)
+                .containsExactly("the trial of b1 failed because container app exited with code 1 (Error)");
+    }
+
+    private List<WorkProblem> problems() {
+        return WorkProblem.of(
+                List.of(),
+                Optional.empty(),
+                pods.values().stream().map(one -> contender(one).pod()).toList());
     }
 
     @Test

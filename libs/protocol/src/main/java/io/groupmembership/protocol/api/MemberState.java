@@ -9,7 +9,9 @@ public enum MemberState {
     LEADING("leading"),
     /** Its command runs only while it leads, and it waits for the lead. */
     STANDING_BY("standing by"),
-    SERVING("serving");
+    SERVING("serving"),
+    /** It has the lead, but can't do the work. No view says this, only {@link GroupProblems}. */
+    UNAVAILABLE("unavailable");
 
     private final String words;
 
@@ -33,7 +35,7 @@ public enum MemberState {
 
     /** Whether somebody should look at such a member. */
     public boolean isTrouble() {
-        return this == SILENT || this == NOT_READY || this == DRAINED;
+        return this == SILENT || this == NOT_READY || this == DRAINED || this == UNAVAILABLE;
     }
 
     public String words() {

@@ -104,6 +104,7 @@ public class LeadPlanner {
         }
         boolean now = view.policy().preempts()
                 && highest > leader.priority()
+                && !leader.isTerminating()
                 && hasWaited(new Contest(token, order), before, nowNanos);
         // one that is ahead only because it is silent stays there, so that members that crash together cause one view
         int priority = highest;

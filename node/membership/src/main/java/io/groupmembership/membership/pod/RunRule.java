@@ -12,7 +12,8 @@ import java.util.Optional;
  * A pod is a member while its application runs, and each run is a membership of its own.
  *
  * <ol>
- *   <li>A pod may join while all containers that make up the member are running. They need not be ready.
+ *   <li>A pod may join while all containers that make up the member are running. They need not be ready. A pod that is
+ *       being deleted does not join, because it could gain the lead.
  *   <li>A copy of a pod without the label does not join, although it has the sidecar.
  *   <li>A pod whose containers wait for the membership may join before they run, because otherwise both would wait
  *       forever.
@@ -63,14 +64,16 @@ public final class RunRule {
 
     /** Whether a pod that got its label too late for a sidecar may join as a member without an agent. */
     public static Admission withoutAgent(PodSeen pod, String group) {
-        if (pod.injected() || pod.deleting()) {
-            return new Admission.NotYet(
-                    pod.injected() ? "the pod has a sidecar" : "the pod is being deleted", LATEST_SECONDS);
+        if (pod.injected()) {
+            return new Admission.NotYet("the pod has a sidecar", LATEST_SECONDS);
         }
         return admission(pod, group, pod.sinceSeconds());
     }
 
     private static Admission admission(PodSeen pod, String group, long nowSeconds) {
+        if (pod.deleting()) {
+            return new Admission.NotYet("the pod is being deleted", LATEST_SECONDS);
+        }
         if (!pod.group().equals(Optional.of(group))) {
             return new Admission.NotYet(
                     "the pod does not have the label " + PodRun.GROUP_LABEL + ": " + group, LATEST_SECONDS);

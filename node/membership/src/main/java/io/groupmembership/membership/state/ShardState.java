@@ -213,7 +213,7 @@ final class ShardState {
             Member member = group.members().byIncarnation(incarnation).orElseThrow();
             all.add(new ShardSummary.Taker(
                     member,
-                    member.mayGetShards() ? taker.capacity : 0,
+                    member.mayGetShards() && !member.isTerminating() ? taker.capacity : 0,
                     taker.held,
                     taker.failures,
                     taker.failures.stream()

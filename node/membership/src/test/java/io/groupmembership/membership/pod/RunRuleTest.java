@@ -69,6 +69,23 @@ class RunRuleTest {
     }
 
     @Test
+    void aPodThatIsBeingDeletedDoesNotJoin() {
+        PodSeen deleted = new PodSeen(
+                "uid",
+                Optional.of("payments"),
+                true,
+                false,
+                OptionalLong.of(30),
+                Restart.ALWAYS,
+                List.of(APP_1),
+                false,
+                CREATED,
+                List.of());
+
+        assertThat(standing(deleted)).isEqualTo(new Admission.NotYet("the pod is being deleted", 30));
+    }
+
+    @Test
     void ofSeveralContainersAllMustRun() {
         assertThat(standing(pod(running("log", "id-9"), waiting("PodInitializing"))))
                 .isInstanceOf(Admission.NotYet.class);

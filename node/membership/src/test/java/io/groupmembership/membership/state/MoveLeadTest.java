@@ -19,6 +19,7 @@ import io.groupmembership.membership.Term;
 import io.groupmembership.membership.availability.ScriptedProber;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.protocol.LeadPriority;
+import io.groupmembership.protocol.PodRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +144,19 @@ class MoveLeadTest {
 
     private Optional<Command.MoveLead> plan() {
         return planner.plan(cluster.state().view(PAYMENTS).orElseThrow(), nowNanos);
+    }
+
+    @Test
+    void aTerminatingLeaderIsNotPreempted() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
+        List.of("a", "b").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));
+        prefer("b", 1);
+        amend("a", new Amendment.Described(Map.of(PodRun.TERMINATING, "true")));
+
+        for (int second = 0; second < 60; second++) {
+            assertThat(plan()).isEmpty();
+            nowNanos += SECOND;
+        }
     }
 
     @Test

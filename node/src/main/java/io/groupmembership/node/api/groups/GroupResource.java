@@ -11,7 +11,9 @@ import io.groupmembership.node.http.LargeAnswers;
 import io.groupmembership.node.http.ProblemException;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.recent.CurrentProblems;
 import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.protocol.api.GroupProblems;
 import io.groupmembership.protocol.api.KeptDrains;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Removal;
@@ -57,6 +59,7 @@ public class GroupResource {
     private final Policies policies;
     private final RemovalsResource removals;
     private final SilentResource silent;
+    private final CurrentProblems problems;
 
     GroupResource(
             Reads reads,
@@ -64,7 +67,9 @@ public class GroupResource {
             EncodedBodies bodies,
             Policies policies,
             RemovalsResource removals,
-            SilentResource silent) {
+            SilentResource silent,
+            CurrentProblems problems) {
+        this.problems = problems;
         this.silent = silent;
         this.policies = policies;
         this.removals = removals;
@@ -199,6 +204,22 @@ public class GroupResource {
     public CompletionStage<SilentMembers> silent(
             @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
         return silent.of(ResourceNames.group(namespace, groupName));
+    }
+
+    @GET
+    @Path("/problems")
+    @Operation(
+            operationId = "getProblemsOfGroup",
+            summary = "Why the leader or the shards of a group don't work",
+            description = "Includes pending moves. It is what the answering node knows, with or without a majority.")
+    @APIResponse(
+            responseCode = "200",
+            description = "At most one problem with the lead, and one with the shards",
+            content = @Content(schema = @Schema(implementation = GroupProblems.class)))
+    public CompletionStage<GroupProblems> problems(
+            @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
+        GroupKey group = ResourceNames.group(namespace, groupName);
+        return reads.readHere(state -> problems.of(state, group)).thenApply(all -> new GroupProblems(all.size(), all));
     }
 
     @GET

@@ -5,6 +5,7 @@ import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,6 +27,13 @@ final class AmendValidation {
         if (Boolean.TRUE.equals(request.keep()) && !Boolean.TRUE.equals(request.drained())) {
             throw Problems.invalidField("keep", "is allowed only if drained is true");
         }
+        if (metadata.containsKey(PodRun.TERMINATING) && Boolean.FALSE.equals(request.drained())) {
+            throw Problems.invalidField("drained", "can't be false for a pod that is being deleted");
+        }
+        if (metadata.containsKey(PodRun.TERMINATING) && Boolean.TRUE.equals(request.lead())) {
+            // every agent accepts this answer, and stops asking once the operator has drained it
+            throw Problems.unavailable("a pod that is being deleted can't lead again");
+        }
         List<Amendment> amendments = new ArrayList<>();
         if (Boolean.TRUE.equals(request.keep())) {
             amendments.add(new Amendment.KeepsDrain());
@@ -40,14 +48,24 @@ final class AmendValidation {
             amendments.add(new Amendment.Leads(request.lead()));
         }
         if (request.metadata() != null) {
-            if (metadata.containsKey(PodRun.POD_UID)) {
-                throw Problems.invalidField("metadata", "of a pod can't be changed: it identifies the pod");
-            }
-            amendments.add(new Amendment.Described(MetadataRules.check("metadata", request.metadata())));
+            amendments.add(new Amendment.Described(
+                    metadata.containsKey(PodRun.POD_UID)
+                            ? markedAsTerminating(metadata, request.metadata())
+                            : MetadataRules.check("metadata", request.metadata())));
         }
         if (amendments.isEmpty()) {
             throw Problems.invalidField("drained", "is required, or else ready, lead or metadata");
         }
         return amendments;
+    }
+
+    /** This mark is the only change that a pod's metadata allows. */
+    private static Map<String, String> markedAsTerminating(Map<String, String> current, Map<String, ?> requested) {
+        Map<String, String> marked = new HashMap<>(current);
+        marked.put(PodRun.TERMINATING, "true");
+        if (!marked.equals(requested)) {
+            throw Problems.invalidField("metadata", "of a pod can't be changed: it identifies the pod");
+        }
+        return marked;
     }
 }

@@ -240,6 +240,15 @@ final class FieldDescriptions {
                             "replace the member's earlier ones; ignored below format level 8")),
             Map.entry("ShardFailure", Map.of("avoided", "whether the member asks that others take the shard")),
             Map.entry(
+                    "GroupProblem",
+                    Map.of(
+                            "work",
+                            "lead or shards",
+                            "severity",
+                            "critical if work is not being done; otherwise warning or info",
+                            "reason",
+                            "one word in CamelCase; later releases may add others")),
+            Map.entry(
                     "SilentMembers",
                     Map.of(
                             "total", "the number of silent members",

@@ -31,7 +31,7 @@ public final class OpenApiCompletion implements OASFilter {
     private static final String KEYS_PATH = "/v1/namespaces/{namespace}/kv";
 
     /** Answered from the node's own state: {@code consistency} does not apply. */
-    private static final Set<String> OF_THIS_NODE = Set.of("/v1/raft", "/v1/changes", "/v1/silent");
+    private static final Set<String> OF_THIS_NODE = Set.of("/v1/raft", "/v1/changes", "/v1/silent", "/v1/problems");
 
     private static final Map<String, String> PROBLEMS = Map.ofEntries(
             Map.entry("BadRequest", "The request is invalid: `field` names the field, header or parameter"),

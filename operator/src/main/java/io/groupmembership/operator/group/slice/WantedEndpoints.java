@@ -72,7 +72,8 @@ public final class WantedEndpoints {
     }
 
     static boolean isDrained(PodInfo pod, MirroredMember member) {
-        return pod.drained() || member.isDrained();
+        // a terminating pod is drained to keep work from it, but still serves if no other endpoint is ready
+        return pod.drained() || (member.isDrained() && !pod.terminating());
     }
 
     static boolean isMember(PodInfo pod, GroupKey group, MirroredMember member) {

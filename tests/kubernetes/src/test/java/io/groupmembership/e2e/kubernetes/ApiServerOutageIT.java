@@ -152,11 +152,7 @@ class ApiServerOutageIT {
         Map<String, String> addresses = nodes.stream()
                 .collect(Collectors.toMap(
                         node -> node, node -> namespace.kubectl("get", "pod", node, "-o", "jsonpath={.status.podIP}")));
-        String apiServer = kubernetes
-                .onServer("pgrep", "-f", "kube-apiserver --etcd-servers")
-                .strip();
-
-        kubernetes.onServer("kill", "-STOP", apiServer);
+        String apiServer = pauseApiServer();
         double began = now();
         try {
             String first = handOver("just after the outage began");
@@ -184,6 +180,49 @@ class ApiServerOutageIT {
                         .isSorted());
         // it has lost its Lease
         SystemDeployment.operator().restore();
+    }
+
+    @Test
+    @Order(3)
+    void aStandbyTakesOverFromAKilledContainerWhileTheApiServerHangs() {
+        double began = now();
+        await(
+                "a leader works",
+                () -> lines().stream().anyMatch(line -> line.work.equals("lead") && line.seconds > began));
+        namespace.await(
+                "the group is healthy",
+                () -> namespace.group("workers").at("/status/state").asText().equals("Healthy"));
+        String pod = leader();
+        String launcher = namespace.pid(pod, "app");
+        String apiServer = pauseApiServer();
+        double killed = now();
+        String leaderDuringOutage;
+        try {
+            kubernetes.onServer("kill", "-KILL", launcher);
+            await(
+                    "another pod leads, or the outage is over",
+                    () -> !leader().equals(pod) || now() - killed >= OUTAGE_SECONDS);
+            leaderDuringOutage = leader();
+        } finally {
+            kubernetes.onServer("kill", "-CONT", apiServer);
+        }
+        await("another pod leads", () -> !leader().equals(pod));
+        Line next = lines().stream()
+                .filter(line -> line.work.equals("lead") && line.seconds > killed && !line.pod.equals(pod))
+                .findFirst()
+                .orElseThrow();
+        System.out.printf(Locale.ROOT, "container killed: the next leader works after %.1f s%n", next.seconds - killed);
+        SystemDeployment.operator().restore();
+        assertThat(leaderDuringOutage).isNotEqualTo(pod);
+    }
+
+    /** Returns its process id. */
+    private String pauseApiServer() {
+        String pid = kubernetes
+                .onServer("pgrep", "-f", "kube-apiserver --etcd-servers")
+                .strip();
+        kubernetes.onServer("kill", "-STOP", pid);
+        return pid;
     }
 
     /** The leader gives its shards back, and then its command exits. Returns that pod. */

@@ -171,7 +171,7 @@ class GroupStatusIT {
         team.await(
                 "both pods are out",
                 () -> current("web").path("podsOut").findValuesAsText("reason").equals(List.of("Silent", "Crashing")));
-        awaitRow("web", "3 +\\d+ +web-2 .* 3/5 +Degraded");
+        awaitRow("web", "3 +\\d+ +web-2 .* 3/5 +Degraded.*");
         team.await(
                 "all have their state",
                 () -> states("web").equals(Map.of("web-0", "drained", "web-2", "leading", "web-3", "not ready")));

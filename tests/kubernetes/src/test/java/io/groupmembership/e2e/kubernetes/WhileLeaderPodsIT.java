@@ -12,6 +12,7 @@ import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -57,6 +58,7 @@ class WhileLeaderPodsIT {
     @AfterEach
     void shutDownAtOnce() {
         writers.shutDownSlowly(false);
+        writers.holdHooks(false);
     }
 
     @AfterAll
@@ -118,7 +120,73 @@ class WhileLeaderPodsIT {
     @Test
     @Order(2)
     void theSidecarIsKilled() {
-        failover("sidecar killed", pod -> namespace.kill(pod, SIDECAR));
+        failover("sidecar killed", pod -> {
+            namespace.kill(pod, SIDECAR);
+            awaitRow("Unavailable +SidecarRestarted +\\d+s");
+        });
+    }
+
+    @Test
+    @Order(2)
+    void thePodIsDeletedByForce() {
+        failover("pod deleted by force", pod -> {
+            namespace.signal(pod, SIDECAR, "SIGSTOP");
+            namespace.kubectl("delete", "pod", pod, "--force", "--grace-period=0");
+            awaitRow("Unavailable +LeaderPodGone +\\d+s");
+        });
+        awaitRow("Healthy");
+    }
+
+    @Test
+    @Order(2)
+    void aTerminatingLeaderWorksDuringItsHookAndATerminatingStandbyNeverLeads() {
+        Line before = awaitStandbys();
+        String standby = namespace
+                .view("demo", Writers.GROUP)
+                .path("members")
+                .valueStream()
+                .filter(member -> !member.path("memberId").asText().equals(before.pod()))
+                .min(Comparator.comparingLong(member -> member.path("leadOrder")
+                        .asLong(member.path("incarnation").asLong())))
+                .orElseThrow()
+                .path("memberId")
+                .asText();
+        writers.holdHooks(true);
+        namespace.kubectl("delete", "pod", standby, before.pod(), "--grace-period=300", "--wait=false");
+        namespace.awaitMembers(Writers.GROUP, 5);
+        assertWritesOn(before, Duration.ofSeconds(5));
+
+        writers.kill(before.pod(), "-KILL $writer");
+        namespace.await("another pod writes", () -> writers.last().token() > before.token());
+        assertWritesOn(writers.last(), Duration.ofSeconds(5));
+        writers.holdHooks(false);
+        awaitStandbys();
+
+        List<Line> lines = writers.since(before.token());
+        for (int i = 1; i < lines.size(); i++) {
+            if (lines.get(i).token() != lines.get(i - 1).token()) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "failover: to a %s pod, nobody wrote for %.1f s%n",
+                        lines.get(i).pod().equals(standby) ? "terminating" : "running",
+                        lines.get(i).seconds() - lines.get(i - 1).seconds());
+            }
+        }
+        assertThat(lines.stream().map(Line::pod).distinct())
+                .doesNotContain(standby)
+                .hasSize(2);
+    }
+
+    private void awaitRow(String end) {
+        namespace.await("the group's row ends with " + end, () -> {
+            String table = namespace.kubectl("get", "groups", Writers.GROUP);
+            boolean matches = table.strip().matches("(?s).* " + end);
+            if (matches) {
+                System.out.println(table
+                        + namespace.group(Writers.GROUP).at("/status/message").asText());
+            }
+            return matches;
+        });
     }
 
     @Test

@@ -37,6 +37,7 @@ final class Writers {
                       imagePullPolicy: IfNotPresent
                       securityContext: %s
                       volumeMounts: [{name: data, mountPath: /data}]
+                      lifecycle: {preStop: {exec: {command: [sh, -c, 'while test -e /data/hold; do sleep 0.2; done']}}}
                       command: [sh, -c]
                       args:
                         - |
@@ -101,6 +102,11 @@ final class Writers {
     /** Whether the writer goes on after SIGTERM. */
     void shutDownSlowly(boolean slowly) {
         onVolume(slowly ? "touch slow" : "rm -f slow");
+    }
+
+    /** Whether the preStop hooks of deleted pods wait. */
+    void holdHooks(boolean hold) {
+        onVolume(hold ? "touch hold" : "rm -f hold");
     }
 
     /** Runs kill in the pod that writes; the arguments may name $shell, $writer and $server. */

@@ -56,6 +56,7 @@ class PageIT {
             shows(page, "#groups", "archive");
             shows(page, "#groups .row", "payments 0/8 shards");
             shows(page, "#groups .note", "with waiting shards");
+            shows(page, "#problems", "nobody owns 8 of 8 shards");
             shows(page, "#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
 

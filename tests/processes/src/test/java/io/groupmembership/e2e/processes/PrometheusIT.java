@@ -118,7 +118,8 @@ class PrometheusIT {
         // and each figure that an alert or the documentation names is there
         await("the shards are reported")
                 .atMost(ProcessCluster.LIMIT)
-                .until(() -> !prometheus.query("gm_shards_problem").isEmpty());
+                .until(() -> !prometheus.query("gm_shards_problem").isEmpty()
+                        && !prometheus.query("gm_group_problem_seconds").isEmpty());
         JsonNode rules = prometheus.rules();
         assertThat(rules).hasSizeGreaterThan(10);
         for (String figure : figures(rules)) {

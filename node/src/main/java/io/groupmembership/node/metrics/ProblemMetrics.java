@@ -1,0 +1,57 @@
+package io.groupmembership.node.metrics;
+
+import io.groupmembership.node.recent.CurrentProblems;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import jakarta.annotation.PreDestroy;
+import jakarta.inject.Singleton;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The worst problems of groups. Its regular scan also lets {@link CurrentProblems} notice when they begin and end. */
+@Singleton
+class ProblemMetrics implements MeterBinder {
+
+    private static final int MAX_SERIES = 100;
+    private static final long PERIOD_SECONDS = 2;
+
+    private final CurrentProblems problems;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("gm-problem-metrics").factory());
+
+    ProblemMetrics(CurrentProblems problems) {
+        this.problems = problems;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        MultiGauge ages = MultiGauge.builder("gm.group.problem.seconds")
+                .description("How long a group has had a problem with its lead or its shards; the worst 100")
+                .register(registry);
+        Runnable refresh = () -> ages.register(
+                problems.all().stream()
+                        .limit(MAX_SERIES)
+                        .map(ProblemMetrics::row)
+                        .toList(),
+                true);
+        var _ = thread.scheduleWithFixedDelay(refresh, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static MultiGauge.Row<Number> row(GroupProblem one) {
+        // not "severity", which alerts set
+        Tags tags =
+                Tags.of("group", one.namespace() + "/" + one.group(), "reason", one.reason(), "level", one.severity());
+        return MultiGauge.Row.of(tags, Instant.parse(one.since()).until(Instant.now(), ChronoUnit.SECONDS));
+    }
+
+    @PreDestroy
+    void stop() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,110 @@
+package io.groupmembership.operator.group;
+
+import io.groupmembership.crds.GroupState;
+import io.groupmembership.operator.group.TrialState.Phase;
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.WaitingMessage;
+import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A problem with a group's work: one that the nodes report, or one that only its pods show.
+ *
+ * @param state the best {@link GroupState} that a group with this problem can have
+ * @param since empty if only the operator knows the problem
+ */
+record WorkProblem(String reason, String message, String state, Optional<Instant> since) {
+
+    private static final List<String> WORST_FIRST =
+            List.of(GroupState.UNAVAILABLE, GroupState.DEGRADED, GroupState.HEALTHY);
+
+    /** The worst come first, and among those the pods', because they name the cause behind what the nodes see. */
+    static List<WorkProblem> of(List<GroupProblem> reported, Optional<MirroredMember> leader, List<PodInfo> pods) {
+        // the report may be older than the view
+        List<GroupProblem> current = reported.stream()
+                .filter(one -> !one.work().equals(GroupProblem.LEAD)
+                        || Optional.ofNullable(one.incarnation()).equals(leader.map(MirroredMember::incarnation)))
+                .toList();
+        return Stream.of(
+                        leader.flatMap(one -> ofLeader(one, pods, current)).stream(),
+                        current.stream().map(WorkProblem::ofNodes),
+                        ofTrials(pods).stream())
+                .flatMap(some -> some)
+                .sorted(Comparator.comparingInt(one -> WORST_FIRST.indexOf(one.state)))
+                .toList();
+    }
+
+    static boolean stopLeader(List<WorkProblem> problems) {
+        return problems.stream().anyMatch(one -> one.state.equals(GroupState.UNAVAILABLE));
+    }
+
+    private static WorkProblem ofNodes(GroupProblem one) {
+        String state = one.stopsLead()
+                ? GroupState.UNAVAILABLE
+                : one.severity().equals(GroupProblem.INFO) ? GroupState.HEALTHY : GroupState.DEGRADED;
+        return new WorkProblem(one.reason(), one.detail(), state, Optional.of(Instant.parse(one.since())));
+    }
+
+    private static Optional<WorkProblem> ofLeader(
+            MirroredMember leader, List<PodInfo> pods, List<GroupProblem> reported) {
+        if (leader.run() == 0) {
+            // it need not be a pod with the label
+            return Optional.empty();
+        }
+        PodInfo pod = pods.stream()
+                .filter(one -> leader.podUid().equals(Optional.of(one.uid())))
+                .findFirst()
+                .orElse(null);
+        boolean usesLead = leader.isStandby()
+                || reported.stream().anyMatch(GroupProblem::stopsLead)
+                || pods.stream().anyMatch(one -> one.lead().runsCommand() || one.leadsWhenReady());
+        String state = usesLead ? GroupState.UNAVAILABLE : GroupState.DEGRADED;
+        String name = " of the leader " + leader.memberId();
+        if (pod == null) {
+            return own("LeaderPodGone", "the pod" + name + " is gone, or has lost its label", state);
+        }
+        if (!pod.run().map(MirroredMember::fingerprint).equals(Optional.of(leader.run()))) {
+            return own("LeaderNotRunning", "a container" + name + " has ended", state);
+        }
+        if (reported.stream().anyMatch(one -> one.reason().equals("LeaderReplaced"))
+                || pod.containers().stream()
+                        .anyMatch(one -> one.name().equals(WaitingMessage.SIDECAR)
+                                && !(one.state() instanceof ContainerState.Running))) {
+            return own("SidecarRestarted", "the sidecar" + name + " has ended or was restarted", state);
+        }
+        boolean isExplained = reported.stream().anyMatch(one -> one.work().equals(GroupProblem.LEAD));
+        return usesLead && !isExplained && !(pod.ready() && leader.isReady())
+                ? own("LeaderNotReady", "the pod" + name + " is not ready", state)
+                : Optional.empty();
+    }
+
+    private static Optional<WorkProblem> ofTrials(List<PodInfo> pods) {
+        return pods.stream()
+                .filter(PodInfo::isWanted)
+                .flatMap(pod -> pod.lead().trial().flatMap(trial -> ofTrial(pod.name(), trial.state())).stream())
+                .min(Comparator.comparingInt((WorkProblem one) -> WORST_FIRST.indexOf(one.state))
+                        .thenComparing(WorkProblem::message));
+    }
+
+    private static Optional<WorkProblem> ofTrial(String pod, String annotation) {
+        Phase phase = TrialState.parse(annotation).phase();
+        if (phase == Phase.FAILED) {
+            return own("TrialFailed", "the trial of " + pod + " " + annotation, GroupState.DEGRADED);
+        }
+        return own(
+                        "OnTrial",
+                        "pods of a new revision are not ready until " + pod + " has passed its trial",
+                        GroupState.HEALTHY)
+                .filter(_ -> phase.isUnderWay());
+    }
+
+    private static Optional<WorkProblem> own(String reason, String message, String state) {
+        return Optional.of(new WorkProblem(reason, message, state, Optional.empty()));
+    }
+}

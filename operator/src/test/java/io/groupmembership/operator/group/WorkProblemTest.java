@@ -1,0 +1,66 @@
+package io.groupmembership.operator.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class WorkProblemTest {
+
+    private static final PodInfo RUNNING = RosterTest.pod(1, true, false, new ContainerState.Running());
+    private static final PodInfo UNREADY = RosterTest.pod(1, false, false, new ContainerState.Running());
+
+    private boolean runsWhileLeader = true;
+    private List<GroupProblem> reported = List.of();
+
+    private List<String> problems(PodInfo... pods) {
+        MirroredMember leader = new MirroredMember(
+                "p1",
+                7,
+                Optional.of(RUNNING.uid()),
+                MirroredMember.fingerprint(RUNNING.run().orElseThrow()),
+                "",
+                new MirroredMember.LeadStatus(false, true, 7, runsWhileLeader));
+        return WorkProblem.of(reported, Optional.of(leader), List.of(pods)).stream()
+                .map(one -> one.state() + " " + one.reason())
+                .toList();
+    }
+
+    private void report(String reason, long incarnation) {
+        reported = List.of(new GroupProblem(
+                "shop", "orders", "lead", "critical", reason, "", incarnation, "2026-01-01T00:00:00Z"));
+    }
+
+    @Test
+    void thePodShowsWhatTheNodesDoNotKnow() {
+        assertThat(problems(RUNNING)).isEmpty();
+        assertThat(problems()).containsExactly("Unavailable LeaderPodGone");
+        assertThat(problems(UNREADY)).containsExactly("Unavailable LeaderNotReady");
+        assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Waiting("CrashLoopBackOff"))))
+                .containsExactly("Unavailable LeaderNotRunning");
+    }
+
+    @Test
+    void aGroupThatMayNotUseItsLeaderIsNeverUnavailable() {
+        runsWhileLeader = false;
+        assertThat(problems()).containsExactly("Degraded LeaderPodGone");
+        assertThat(problems(UNREADY)).isEmpty();
+    }
+
+    @Test
+    void aNewAgentInTheSameRunIsARestartedSidecar() {
+        report("LeaderReplaced", 7);
+        assertThat(problems(RUNNING)).containsExactly("Unavailable SidecarRestarted", "Unavailable LeaderReplaced");
+    }
+
+    @Test
+    void aReportAboutAnEarlierLeaderIsIgnored() {
+        report("LeaderSilent", 6);
+        assertThat(problems(RUNNING)).isEmpty();
+    }
+}
