@@ -46,26 +46,26 @@ class LivenessMutationTest {
                 new LeadMutation(
                         "a pod leads without its application",
                         "no work: the holder has no API server",
-                        0,
+                        174,
                         new ReleasedRules(Rule.LEADS_WITHOUT_APPLICATION)),
                 new LeadMutation(
                         "a stopping agent keeps its shards",
                         "no work: the holder is stopping",
-                        0,
+                        111,
                         new ReleasedRules(Rule.KEEPS_SHARDS_WHILE_STOPPING)),
                 new LeadMutation(
-                        "an agent repeats a refused key", "no join", 0, new ReleasedRules(Rule.REPEATS_REFUSED_KEY)),
+                        "an agent repeats a refused key", "no join", 4, new ReleasedRules(Rule.REPEATS_REFUSED_KEY)),
                 new LeadMutation(
                         "a goodbye is given up after 5 s",
                         "no work: the holder has ended",
-                        0,
+                        76,
                         new ReleasedRules(Rule.GIVES_UP_ITS_GOODBYE)),
                 new LeadMutation(
                         "a longer policy moves deadlines back",
                         "needless stop",
-                        0,
+                        926,
                         new ReleasedRules(Rule.MOVES_DEADLINES_BACK)),
-                new LeadMutation("the supervisor gives up early", "no work: the holder has ended", 0, new Parts() {
+                new LeadMutation("the supervisor gives up early", "no work: the holder has ended", 76, new Parts() {
                     @Override
                     Outliver.Mistake outliverMistake() {
                         return Outliver.Mistake.GIVES_UP_EARLY;
@@ -74,39 +74,39 @@ class LivenessMutationTest {
                 new LeadMutation(
                         "a stop command holds the lead for one promise",
                         "two copies",
-                        0,
+                        371,
                         candidacy(HoldsForOnePromise::new)),
                 new LeadMutation(
-                        "a pod's grace time outlasts its promise", "two leaders", 0, candidacy(ProlongsNothing::new)),
+                        "a pod's grace time outlasts its promise", "two leaders", 153, candidacy(ProlongsNothing::new)),
                 new LeadMutation(
                         "an agent never says that it is stalled",
                         "no work: the holder has no HTTP",
-                        0,
+                        2,
                         says(real -> real.isStalled() ? Availability.DISCONNECTED : real)),
                 new LeadMutation(
                         "an agent that works says that it is stalled",
                         "needless stop",
-                        0,
+                        11,
                         says(real -> real.isDisconnected() ? Availability.WAITS_FOR_LEAD : real)));
     }
 
     private static Stream<LeadMutation> ofNodes() {
         return Stream.of(
-                new LeadMutation("nodes repeat a refusal to a released agent", "no join", 0, new Parts() {
+                new LeadMutation("nodes repeat a refusal to a released agent", "no join", 4, new Parts() {
                     @Override
                     boolean nodesRetryJoins() {
                         return false;
                     }
                 }),
-                new LeadMutation("a dead member preempts", "bad plan: the lead", 0, new ProbesNobody()),
-                new LeadMutation("shards move without a probe", "bad plan: shard", 0, new ProbesNobody()),
-                new LeadMutation("nobody is passed over", "bad handover: the lead", 0, new ProbesNobody()),
+                new LeadMutation("an unavailable member preempts", "bad plan: the lead", 105, new ProbesNobody()),
+                new LeadMutation("shards move without a probe", "bad plan: shard", 11, new ProbesNobody()),
+                new LeadMutation("nobody is passed over", "bad handover: the lead", 654, new ProbesNobody()),
                 new LeadMutation(
                         "a stalled member goes although nobody is better off",
                         "needless removal",
-                        0,
+                        1065,
                         new ProbesNobody()),
-                new LeadMutation("an idle member is removed", "needless removal", 0, new Parts() {
+                new LeadMutation("an idle member is removed", "needless removal", 2, new Parts() {
                     @Override
                     Succession succession(Succession.Log log, Prober prober) {
                         return new Succession(log, prober) {
@@ -119,7 +119,7 @@ class LivenessMutationTest {
                         };
                     }
                 }),
-                new LeadMutation("a standby that was passed over must ask for a token", "no work", 0, new Parts() {
+                new LeadMutation("a standby that was passed over must ask for a token", "no work", 7805, new Parts() {
                     @Override
                     boolean renewsTokensOfPassedOver() {
                         return false;

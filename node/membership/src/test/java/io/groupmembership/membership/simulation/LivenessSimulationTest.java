@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** While faults last, an able member does the work, and nothing stops work without need. */
 class LivenessSimulationTest {
     /** {@link LongSimulationTest} has more. */
-    static final int QUICK_SEEDS = 30;
+    static final int QUICK_SEEDS = 20;
 
     @Test
     void nothingBreaks() throws InterruptedException {

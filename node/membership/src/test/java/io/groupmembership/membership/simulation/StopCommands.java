@@ -31,8 +31,11 @@ final class StopCommands {
         });
     }
 
+    /** After a failure, the work may go on, and the lease is renewed until the agent's other runs have ended. */
     Stream<Launcher> running() {
-        return running.stream();
+        return Stream.concat(
+                running.stream(),
+                failed.stream().filter(launcher -> launcher.agent().hasValidLease()));
     }
 
     private Stream<Launcher> unfinished() {
