@@ -49,7 +49,7 @@ final class FailoverTimes {
     /** How long this member may hold work without doing it. */
     long nanos(Agent holder, Member member, long sinceNanos) {
         long troubleNanos = Math.min(sinceNanos, conditions.fitNanos(holder));
-        long failoverNanos = failoverNanos(troubleNanos);
+        long failoverNanos = failoverNanos(troubleNanos) + formerLeaseNanos(member, troubleNanos);
         if (conditions.unfit(holder).equals(Optional.of(Conditions.Unfit.DISCONNECTED))) {
             long intervalMillis = conditions.policiesSince(troubleNanos).stream()
                     .mapToLong(GroupPolicy::intervalMillis)
@@ -57,7 +57,22 @@ final class FailoverTimes {
                     .orElseThrow();
             return failoverNanos + intervalMillis * World.MILLI + DISCONNECTED_NANOS;
         }
-        return canHandOver(holder, member, troubleNanos - failoverNanos) ? handoverNanos(troubleNanos) : failoverNanos;
+        return conditions.policy().outlasts() && canHandOver(holder, member, troubleNanos - failoverNanos)
+                ? handoverNanos(troubleNanos)
+                : failoverNanos;
+    }
+
+    /** A node that restarts or takes a member over may not know that a longer lease of an earlier policy has ended. */
+    long formerLeaseNanos(Member member, long sinceNanos) {
+        long longestNanos = member.longestLeaseMillis() * World.MILLI;
+        long countedMillis = conditions.policiesSince(sinceNanos).stream()
+                .mapToLong(GroupPolicy::leaseMillis)
+                .max()
+                .orElseThrow();
+        long horizonNanos = sinceNanos - Drift.BOUND.waited(longestNanos) - RETRY_NANOS;
+        boolean mayCount = conditions.nodesChangedNanos > horizonNanos
+                || conditions.policiesSince(horizonNanos).size() > 1;
+        return mayCount ? Math.max(0, longestNanos - countedMillis * World.MILLI) : 0;
     }
 
     /** Whether the agent, or a process that outlives it, can tell the nodes that nothing runs. */

@@ -63,10 +63,10 @@ final class Harm {
         return world.now() - Drift.BOUND.waited(times.failoverNanos(world.now()) + FailoverTimes.RETRY_NANOS);
     }
 
-    private boolean hasHadHeartbeats(Agent agent, Member member) {
+    private boolean hasHadHeartbeats(Agent agent, Member member, long sinceNanos) {
         return agent.alive
                 && agent.heartbeat.holds(member.incarnation())
-                && Math.max(agent.host.heartbeatsCutNanos, conditions.outageNanos) < horizonNanos();
+                && Math.max(agent.host.heartbeatsCutNanos, conditions.outageNanos) < sinceNanos;
     }
 
     // ---- stops
@@ -79,7 +79,8 @@ final class Harm {
                 && !(agent.isReleased && conditions.policiesSince(world.now()).size() > 1)
                 && conditions
                         .memberOf(agent)
-                        .filter(member -> member.revocation() == null && hasHadHeartbeats(agent, member))
+                        .filter(member ->
+                                member.revocation() == null && hasHadHeartbeats(agent, member, horizonNanos()))
                         .isPresent()) {
             throw new Violation(
                     "needless stop: the work of " + agent.name() + " ends, although its heartbeats get through");
@@ -145,11 +146,12 @@ final class Harm {
             crashed.add(member.incarnation());
         }
         Agent agent = agentOf(member);
+        long horizonNanos = horizonNanos() - Drift.BOUND.waited(times.formerLeaseNanos(member, world.now()));
         boolean programHasEnded = agent instanceof PodAgent ofPod && ofPod.pod.hasEndedRunOf(member);
         if (reason == LeaveReason.CRASHED
                 && !programHasEnded
-                && hasHadHeartbeats(agent, member)
-                && replaceableNanos.getOrDefault(member.incarnation(), Host.NEVER) < horizonNanos()) {
+                && hasHadHeartbeats(agent, member, horizonNanos)
+                && replaceableNanos.getOrDefault(member.incarnation(), Host.NEVER) < horizonNanos) {
             throw new Violation("needless removal: " + agent.name() + " held no work that another member could take");
         }
     }

@@ -196,10 +196,20 @@ final class NodeHeartbeats implements MonitorActions {
 
     @Override
     public void askPeers(MemberMonitor watch) {
-        ask(watch);
         if (node.availability.isCurrent()) {
+            ask(watch);
             node.availability.succession.silent(List.of(NodeMonitor.question(watch)));
+        } else if (!watch.isOneOfThree() || couldMoveSeat(watch.member())) {
+            ask(watch);
         }
+    }
+
+    /** Only then does a seat on a node of 0.3.0 ask. */
+    private boolean couldMoveSeat(MonitoredMember monitored) {
+        Member member =
+                node.state.member(monitored.group(), monitored.memberId()).orElse(monitored.member());
+        return member.revocation() == null
+                && node.state.nodes().stream().anyMatch(other -> other.live() && member.seatsAt(other.slot()) == 0);
     }
 
     @Override
@@ -222,7 +232,7 @@ final class NodeHeartbeats implements MonitorActions {
             peer.availability.reported.asked(questions, peer.state, peer.clockNow());
             Member latest =
                     peer.state.member(watch.member().group(), member.memberId()).orElse(member);
-            if (ReportedMembers.seatsOf(peer.nodeId, latest, peer.state) == 0) {
+            if (!peer.availability.isCurrent() || ReportedMembers.seatsOf(peer.nodeId, latest, peer.state) == 0) {
                 peer.heartbeats.probe(
                         member,
                         intervalNanos,
