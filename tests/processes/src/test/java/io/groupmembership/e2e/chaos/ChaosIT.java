@@ -12,10 +12,12 @@ import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Every fault alone and all together: the histories are linearizable, all nodes show the same views, and applications
- * lead one after the other. Writes go on during a single fault that leaves a majority.
+ * lead one after the other. Writes go on during a single fault that leaves a majority, and work resumes within its
+ * documented bound.
  *
  * <p>The cluster is old and nearly full, and its nodes have the memory of a default pod. That must suffice, and nothing
  * of that state may be lost.
@@ -37,12 +40,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc", "go"})
 class ChaosIT {
-    /** Of a long run: half of them for the faults one by one, half for all. */
+    /** Of a long run: two fifths for the faults one by one, two for all together, and one for those of members alone. */
     private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("gm.minutes", 0));
 
     private static final Duration ALONE =
-            SOAK.isZero() ? Duration.ofSeconds(3) : SOAK.dividedBy(2L * Fault.values().length);
-    private static final Duration TOGETHER = SOAK.isZero() ? Duration.ofSeconds(30) : SOAK.dividedBy(2);
+            SOAK.isZero() ? Duration.ofSeconds(3) : SOAK.multipliedBy(2).dividedBy(5L * Fault.values().length);
+    private static final Duration TOGETHER =
+            SOAK.isZero() ? Duration.ofSeconds(30) : SOAK.multipliedBy(2).dividedBy(5);
+    private static final Duration MEMBERS = SOAK.isZero() ? Duration.ofSeconds(60) : SOAK.dividedBy(5);
 
     /** A history is judged when it is over, so a long run has several. */
     private static final Duration LONGEST = Duration.ofMinutes(6);
@@ -50,12 +55,14 @@ class ChaosIT {
     /** Of the store; the clients need the rest. */
     private static final double FILLED = 0.98;
 
+    private static final List<GapJudge.Verdict> GAPS = new ArrayList<>();
+
     @TempDir
     static Path directory;
 
     private static Rig rig;
     private static Judge judge;
-    private static Candidates candidates;
+    private static List<Candidates> groups;
     private static NodeStrain strain;
     private static AgedState aged;
 
@@ -76,8 +83,13 @@ class ChaosIT {
         });
         assertThat(aged.refused()).as("%s", aged).isZero();
         strain.assertMemorySufficed();
-        candidates = LeadCheck.startGroup(rig, directory);
+        groups = LeadCheck.startGroups(rig, directory);
         System.out.println(ChaosRun.Report.HEAD);
+    }
+
+    @AfterAll
+    static void printGaps() {
+        System.out.println(GapWatch.table(GAPS));
     }
 
     private static long seed() {
@@ -90,9 +102,24 @@ class ChaosIT {
         assertNoViolation(List.of(fault), ALONE);
     }
 
+    private static Stream<Duration> partsOf(Duration time) {
+        long parts = Math.ceilDiv(time.toMillis(), LONGEST.toMillis());
+        return Stream.generate(() -> time.dividedBy(parts)).limit(parts);
+    }
+
+    static Stream<Duration> members() {
+        return partsOf(MEMBERS);
+    }
+
+    /** No fault of a node excuses a gap here. */
+    @ParameterizedTest
+    @MethodSource("members")
+    void onlyMembersFail(Duration time) throws Exception {
+        assertNoViolation(List.of(), time);
+    }
+
     static Stream<Duration> together() {
-        long parts = Math.ceilDiv(TOGETHER.toMillis(), LONGEST.toMillis());
-        return Stream.generate(() -> TOGETHER.dividedBy(parts)).limit(parts);
+        return partsOf(TOGETHER);
     }
 
     @ParameterizedTest
@@ -103,8 +130,9 @@ class ChaosIT {
 
     private static void assertNoViolation(List<Fault> faults, Duration time) throws Exception {
         int transfers = strain.transfers();
-        ChaosRun.Report report = new ChaosRun(rig, candidates, faults, seed()).run(directory, judge, time);
+        ChaosRun.Report report = new ChaosRun(rig, groups, faults, seed()).run(directory, judge, time);
         System.out.println(report);
+        GAPS.addAll(report.gaps());
         System.out.println(strain.lastWords());
         strain.assertMemorySufficed();
         assertThat(report.operations()).isPositive();
@@ -125,8 +153,7 @@ class ChaosIT {
         // when
         ChaosRun.Report report;
         do {
-            ChaosRun run =
-                    ChaosRun.withoutBarriers(rig, candidates, List.of(Fault.LEADER_CUT_OFF, Fault.PAUSE), seed());
+            ChaosRun run = ChaosRun.withoutBarriers(rig, groups, List.of(Fault.LEADER_CUT_OFF, Fault.PAUSE), seed());
             report = run.run(directory, judge, Duration.ofSeconds(15));
             System.out.println("without barriers: " + report);
         } while (report.violations().isEmpty() && System.nanoTime() - endNanos < 0);

@@ -33,7 +33,7 @@ final class ChaosRun {
     private static final AtomicInteger RUNS = new AtomicInteger();
 
     private final Rig rig;
-    private final Candidates candidates;
+    private final List<Candidates> groups;
     private final List<Fault> faults;
     private final long seed;
     private final String readOptions;
@@ -41,13 +41,14 @@ final class ChaosRun {
     private final Queue<String> surprises = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
 
-    ChaosRun(Rig rig, Candidates candidates, List<Fault> faults, long seed) {
-        this(rig, candidates, faults, seed, "", REST);
+    ChaosRun(Rig rig, List<Candidates> groups, List<Fault> faults, long seed) {
+        this(rig, groups, faults, seed, "", REST);
     }
 
-    private ChaosRun(Rig rig, Candidates candidates, List<Fault> faults, long seed, String readOptions, Duration rest) {
+    private ChaosRun(
+            Rig rig, List<Candidates> groups, List<Fault> faults, long seed, String readOptions, Duration rest) {
         this.rig = rig;
-        this.candidates = candidates;
+        this.groups = groups;
         this.faults = faults;
         this.seed = seed;
         this.readOptions = readOptions;
@@ -55,8 +56,8 @@ final class ChaosRun {
     }
 
     /** The planted fault: clients take what any node has for the truth. */
-    static ChaosRun withoutBarriers(Rig rig, Candidates candidates, List<Fault> faults, long seed) {
-        return new ChaosRun(rig, candidates, faults, seed, "?consistency=stale", SHORT_REST);
+    static ChaosRun withoutBarriers(Rig rig, List<Candidates> groups, List<Fault> faults, long seed) {
+        return new ChaosRun(rig, groups, faults, seed, "?consistency=stale", SHORT_REST);
     }
 
     /** What came of it. */
@@ -70,15 +71,16 @@ final class ChaosRun {
             int changes,
             int handovers,
             List<String> violations,
-            Duration longestWithoutAWrite) {
+            Duration longestWithoutAWrite,
+            List<GapJudge.Verdict> gaps) {
         static final String HEAD =
-                "| faults | seed | minutes | strikes | operations | unknown | changes watched | handovers | violations | longest without a write |";
+                "| faults | seed | minutes | strikes | operations | unknown | changes watched | handovers | violations | longest without a write | longest without work |";
 
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "| %s | %d | %.1f | %d | %d | %d | %d | %d | %d | %.1f s |",
+                    "| %s | %d | %.1f | %d | %d | %d | %d | %d | %d | %.1f s | %.1f s |",
                     faults,
                     seed,
                     time.toMillis() / 60_000.0,
@@ -88,31 +90,39 @@ final class ChaosRun {
                     changes,
                     handovers,
                     violations.size(),
-                    longestWithoutAWrite.toMillis() / 1_000.0);
+                    longestWithoutAWrite.toMillis() / 1_000.0,
+                    gaps.stream()
+                                    .mapToLong(one -> one.gap().length().toMillis())
+                                    .max()
+                                    .orElse(0)
+                            / 1_000.0);
         }
     }
 
     Report run(Path directory, Judge judge, Duration time) throws IOException, InterruptedException {
         long beginNanos = System.nanoTime();
-        Nemesis nemesis = new Nemesis(rig, faults, seed);
         WatchedViews views =
                 WatchedViews.of(rig.usual().stream().map(RigNode::api).toList());
         Path file = directory.resolve("history-" + seed + ".json");
         History history = new History(file);
-        await("the policy is set")
-                .atMost(Nodes.LIMIT)
-                .untilAsserted(() -> candidates.group().withPolicy(policy()));
-        LeadCheck lead = LeadCheck.begin(candidates, seed);
+        List<LeadCheck> leads = new ArrayList<>();
+        for (Candidates group : groups) {
+            leads.add(LeadCheck.begin(group, policy(), seed + leads.size()));
+        }
+        List<GapWatch> gaps = leads.stream().map(LeadCheck::gaps).toList();
+        Nemesis nemesis = new Nemesis(rig, faults, gaps, seed);
         List<String> violations = new ArrayList<>();
         try (history) {
-            underFaults(nemesis, lead, history, time);
-            violations.addAll(lead.finish());
+            underFaults(nemesis, leads, history, time);
+            leads.forEach(lead -> violations.addAll(lead.finish()));
             await("all streams come to the same end")
                     .atMost(Nodes.LIMIT)
                     .until(() -> views.behind().isEmpty());
         } finally {
             views.end();
-            System.out.println("seed " + seed + ": " + nemesis.strikes() + ", members: " + lead.strikes());
+            leads.forEach(LeadCheck::stopSampling);
+            System.out.println("seed " + seed + ": " + nemesis.strikes() + ", members: "
+                    + leads.stream().map(LeadCheck::strikes).toList());
         }
         violations.addAll(surprises);
         violations.addAll(nemesis.standstills());
@@ -121,17 +131,21 @@ final class ChaosRun {
         if (!verdict.linearizable()) {
             violations.add(verdict.words());
         }
+        gaps.forEach(watch -> violations.addAll(watch.violations()));
         return new Report(
-                String.join(", ", faults.stream().map(Fault::words).toList()),
+                faults.isEmpty()
+                        ? "only of members"
+                        : String.join(", ", faults.stream().map(Fault::words).toList()),
                 seed,
                 Duration.ofNanos(System.nanoTime() - beginNanos),
                 nemesis.strikes().size(),
                 history.operations(),
                 history.unknown(),
                 views.compared(),
-                lead.handovers(),
+                leads.stream().mapToInt(LeadCheck::handovers).sum(),
                 List.copyOf(violations),
-                history.longestWithoutAWrite());
+                history.longestWithoutAWrite(),
+                gaps.stream().flatMap(watch -> watch.verdicts().stream()).toList());
     }
 
     /** A long lease only on request, because each kill then leaves the group without a leader for half a minute. */
@@ -142,7 +156,7 @@ final class ChaosRun {
         return seed % 2 == 0 ? Group.QUICK : Group.SEATED;
     }
 
-    private void underFaults(Nemesis nemesis, LeadCheck lead, History history, Duration time)
+    private void underFaults(Nemesis nemesis, List<LeadCheck> leads, History history, Duration time)
             throws IOException, InterruptedException {
         List<Thread> clients = List.of();
         try (Listener members = new Listener(InetAddress.getByName(rig.network.here()), 0)) {
@@ -150,7 +164,10 @@ final class ChaosRun {
             nemesis.run(time);
         } finally {
             stopping = true;
-            lead.stop();
+            leads.forEach(LeadCheck::stop);
+            for (LeadCheck lead : leads) {
+                lead.awaitStop();
+            }
             for (Thread client : clients) {
                 if (!client.join(Nodes.LIMIT)) {
                     surprises.add(client.getName() + " has no answer");

@@ -1,5 +1,8 @@
 package io.groupmembership.e2e.chaos;
 
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.leaders.Application.Readers;
@@ -7,8 +10,10 @@ import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.e2e.processes.Home;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,20 +22,27 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /** Never two leaders or two owners of a shard, and never none, as applications see it, during one {@link ChaosRun}. */
 final class LeadCheck {
+    private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(20);
+
     private final Candidates candidates;
+    private final GapWatch gaps;
+    private final Thread sampler =
+            Thread.ofPlatform().name("gap sampler").daemon().unstarted(this::sample);
     private final MemberNemesis nemesis;
     private final int handoversBefore;
     private final Queue<String> surprises = new ConcurrentLinkedQueue<>();
-    private final Thread thread = Thread.ofVirtual().name("member nemesis").unstarted(this::disturb);
+    private final Thread thread =
+            Thread.ofPlatform().name("member nemesis").daemon().unstarted(this::disturb);
 
-    private LeadCheck(Candidates candidates, long seed) {
+    private LeadCheck(Candidates candidates, GapJudge judge, long seed) {
+        this.gaps = new GapWatch(judge, System::nanoTime);
         this.candidates = candidates;
-        this.nemesis = new MemberNemesis(candidates, new SplittableRandom(seed).split());
+        this.nemesis = new MemberNemesis(candidates, gaps, new SplittableRandom(seed).split());
         this.handoversBefore = candidates.handovers();
     }
 
-    /** Starts the group that all runs on this rig use. */
-    static Candidates startGroup(Rig rig, Path directory) throws IOException, InterruptedException {
+    /** Starts the groups that all runs on this rig use: one with applications and shards, and one with a command. */
+    static List<Candidates> startGroups(Rig rig, Path directory) throws IOException, InterruptedException {
         String servers =
                 rig.usual().stream().map(node -> node.api().base().toString()).collect(Collectors.joining(","));
         Candidates candidates = Candidates.of(new Group(rig, "candidates"), servers, directory);
@@ -41,14 +53,46 @@ final class LeadCheck {
         candidates.join(Home.PATH, "c", Readers.ALL, options);
         candidates.awaitLeader();
         candidates.divide(12);
-        return candidates;
+        candidates.awaitShards();
+        Candidates commands = Candidates.of(new Group(rig, "commands"), servers, directory);
+        commands.joinWithCommand(List.of("d", "e", "f"), options);
+        commands.awaitOneCopy();
+        return List.of(candidates, commands);
     }
 
-    /** Begins to disturb the members. */
-    static LeadCheck begin(Candidates candidates, long seed) {
-        LeadCheck check = new LeadCheck(candidates, seed);
+    /** Sets the policy, and begins to disturb the members. */
+    static LeadCheck begin(Candidates candidates, Map<String, Integer> policy, long seed) throws IOException {
+        Group group = candidates.group();
+        JsonNode times = await("the policy is set")
+                .atMost(Nodes.LIMIT)
+                .until(
+                        () -> group.nodes().apis().getFirst().put(group.path() + "/policy", policy),
+                        answer -> answer.status() == 200)
+                .json();
+        Duration interval = Duration.ofMillis(times.required("intervalMillis").asLong());
+        GapJudge judge = new GapJudge(
+                interval, interval.multipliedBy(times.required("misses").asLong()));
+        LeadCheck check = new LeadCheck(candidates, judge, seed);
+        check.sampler.start();
         check.thread.start();
         return check;
+    }
+
+    private void sample() {
+        try {
+            while (true) {
+                candidates.work().forEach(gaps::sample);
+                Thread.sleep(BETWEEN_SAMPLES);
+            }
+        } catch (InterruptedException _) {
+            // the run is over
+        } catch (RuntimeException e) {
+            surprises.add(sampler.getName() + ": " + e);
+        }
+    }
+
+    GapWatch gaps() {
+        return gaps;
     }
 
     private void disturb() {
@@ -60,29 +104,40 @@ final class LeadCheck {
     }
 
     /** Stops disturbing the members. */
-    void stop() throws InterruptedException {
+    void stop() {
         nemesis.stop();
+    }
+
+    void awaitStop() throws InterruptedException {
         if (!thread.join(Nodes.LIMIT.multipliedBy(2))) {
             surprises.add(thread.getName() + " does not end");
         }
     }
 
-    /** Waits for a leader, and returns the violations. Call this after {@link #stop}, with the rig whole. */
+    /** Waits for a leader, and returns the violations. Call this after {@link #awaitStop}, with the rig whole. */
     List<String> finish() {
         List<String> violations = new ArrayList<>(surprises);
         try {
             candidates.awaitLeaderAfterFaults();
             if (handovers() == 0) {
+                gaps.memberStruck("drain");
                 // a short run may have had none, and then it has checked nothing
                 candidates.handOver();
             }
             candidates.awaitShards();
-            System.out.println(candidates.shardHandovers() + " shards have changed hands on this rig");
+            candidates.awaitOneCopy();
+            if (!candidates.hasCommand()) {
+                System.out.println(candidates.shardHandovers() + " shards have changed hands on this rig");
+            }
         } catch (ConditionTimeoutException e) {
             violations.add("after the faults: " + e.getMessage());
         }
         violations.addAll(candidates.newViolations());
         return violations;
+    }
+
+    void stopSampling() {
+        sampler.interrupt();
     }
 
     int handovers() {

@@ -1,12 +1,16 @@
 package io.groupmembership.e2e.chaos;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
+import io.groupmembership.e2e.processes.PacketFilter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,10 +22,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Disturbs the members of a group, mostly its leader, as a seed says, while the {@link Nemesis} disturbs the nodes. So
  * each of its requests may fail, or take effect late.
+ *
+ * <p>Each round spares one member, so somebody can always do the work. Some rounds last until somebody does.
  */
 final class MemberNemesis {
     private static final List<String> TYPE = List.of("Content-Type", "application/json");
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration LAUNCH = Duration.ofMillis(2);
 
     private enum Strike {
         DRAIN,
@@ -32,16 +39,21 @@ final class MemberNemesis {
         EVICT,
         TERMINATE,
         KILL,
-        PAUSE
+        PAUSE,
+        // the rest is only for agents with a command
+        KILL_DURING_LAUNCH,
+        CLOSE_OUTPUT_AND_STOP
     }
 
     private final Candidates candidates;
     private final SplittableRandom random;
     private final Caller caller;
+    private final GapWatch gaps;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<String> strikes = new CopyOnWriteArrayList<>();
 
-    MemberNemesis(Candidates candidates, SplittableRandom random) {
+    MemberNemesis(Candidates candidates, GapWatch gaps, SplittableRandom random) {
+        this.gaps = gaps;
         this.candidates = candidates;
         this.random = random;
         this.caller = new Caller(candidates.group().nodes()::apis, random.split());
@@ -53,9 +65,9 @@ final class MemberNemesis {
      */
     void run() throws IOException, InterruptedException {
         do {
-            undrainAll();
+            undrain(candidates.all());
             rest(100, 1_000);
-            strikeOneMember();
+            playRound();
             for (Candidate candidate : candidates.all()) {
                 candidate.revive();
             }
@@ -66,14 +78,60 @@ final class MemberNemesis {
         stopped.countDown();
     }
 
-    private void strikeOneMember() throws IOException, InterruptedException {
+    private void playRound() throws IOException, InterruptedException {
         List<Candidate> all = candidates.all();
         Candidate any = all.get(random.nextInt(all.size()));
         Candidate target = random.nextInt(5) > 0 ? awaitLeader().orElse(any) : any;
-        List<Strike> left = new ArrayList<>(List.of(Strike.values()));
+        List<Candidate> others = new ArrayList<>(all);
+        others.remove(target);
+        Candidate spared = others.remove(random.nextInt(others.size()));
+        await("the spared member has joined").atMost(Rig.WHOLE_LIMIT).until(spared::hasJoined);
+        Optional<PacketFilter> cut = Optional.empty();
+        // a disconnected member that works on some shards may keep others idle, so that group has no bound
+        if (candidates.hasCommand() && random.nextInt(4) == 0) {
+            cut = Optional.of(cutHttp(random.nextInt(3) == 0 ? target : others.getFirst()));
+        }
+        try {
+            strikeOneMember(target);
+            if (random.nextInt(3) == 0 || cut.isPresent() || gaps.needsQuiet()) {
+                awaitWork(spared);
+            }
+        } finally {
+            cut.ifPresent(PacketFilter::end);
+            gaps.end(GapJudge.Kind.HTTP_CUT);
+        }
+    }
+
+    private PacketFilter cutHttp(Candidate member) throws IOException, InterruptedException {
+        strikes.add("cut HTTP " + member.memberId());
+        gaps.begin(GapJudge.Kind.HTTP_CUT, "cut HTTP");
+        return member.cutHttp(RigNode.ports().http());
+    }
+
+    /** Keeps the faults until all work runs or is overdue. The work of a struck member may go on for a lease. */
+    private void awaitWork(Candidate spared) throws InterruptedException {
+        var _ = stopped.await(gaps.lease().toMillis(), TimeUnit.MILLISECONDS);
+        await("the work runs or is overdue")
+                .pollInterval(Duration.ofMillis(500))
+                .atMost(Rig.WHOLE_LIMIT.multipliedBy(2))
+                .until(() -> {
+                    if (undrain(List.of(spared))) {
+                        gaps.memberStruck("late drain");
+                    }
+                    return !gaps.isUndecided(Duration.ZERO);
+                });
+    }
+
+    private void strikeOneMember(Candidate target) throws IOException, InterruptedException {
+        List<Strike> left = new ArrayList<>(
+                candidates.hasCommand() ? EnumSet.allOf(Strike.class) : EnumSet.range(Strike.DRAIN, Strike.PAUSE));
         for (int count = 1 + random.nextInt(3); count > 0 && stopped.getCount() > 0; count--) {
             Strike strike = left.remove(random.nextInt(left.size()));
-            strikes.add(strike.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + target.memberId());
+            String name = strike.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            strikes.add(name + " " + target.memberId());
+            if (strike != Strike.METADATA) {
+                gaps.memberStruck(name);
+            }
             strike(strike, target);
             // the next strike meets a handover in progress; the last one may or may not outlast the lease
             rest(0, count > 1 ? 800 : 4_500);
@@ -107,6 +165,15 @@ final class MemberNemesis {
             case TERMINATE -> target.terminate();
             case KILL -> target.kill();
             case PAUSE -> target.pause();
+            case KILL_DURING_LAUNCH -> target.killDuringLaunch(Duration.ofNanos(random.nextLong(LAUNCH.toNanos())));
+            case CLOSE_OUTPUT_AND_STOP -> {
+                target.closeOutput();
+                if (random.nextBoolean()) {
+                    target.kill();
+                } else {
+                    target.terminate();
+                }
+            }
         }
     }
 
@@ -121,14 +188,20 @@ final class MemberNemesis {
         }
     }
 
-    private void undrainAll() throws IOException, InterruptedException {
+    /** Returns whether one of them was drained. */
+    private boolean undrain(List<Candidate> members) throws IOException, InterruptedException {
+        boolean found = false;
         if (caller.read(candidates.group().path()) instanceof Caller.Outcome.Answered view) {
             for (JsonNode member : view.json().path("members")) {
-                if (member.path("drained").asBoolean()) {
-                    amend(member.path("memberId").asText(), "{\"drained\":false}");
+                String id = member.path("memberId").asText();
+                if (member.path("drained").asBoolean()
+                        && members.stream().anyMatch(one -> one.memberId().equals(id))) {
+                    amend(id, "{\"drained\":false}");
+                    found = true;
                 }
             }
         }
+        return found;
     }
 
     private void amend(String memberId, String json) throws InterruptedException {

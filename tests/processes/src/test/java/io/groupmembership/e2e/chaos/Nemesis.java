@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.chaos;
 
+import static org.awaitility.Awaitility.await;
+
 import io.groupmembership.e2e.client.Nodes;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,12 +17,14 @@ final class Nemesis {
 
     private final Rig rig;
     private final List<Fault> faults;
+    private final List<GapWatch> gaps;
     private final SplittableRandom random;
     private final List<String> strikes = new ArrayList<>();
     private final List<String> standstills = new ArrayList<>();
 
     /** @param faults what it may do; with several, up to three of them at a time */
-    Nemesis(Rig rig, List<Fault> faults, long seed) {
+    Nemesis(Rig rig, List<Fault> faults, List<GapWatch> gaps, long seed) {
+        this.gaps = gaps;
         this.rig = rig;
         this.faults = List.copyOf(faults);
         this.random = new SplittableRandom(seed);
@@ -31,8 +35,22 @@ final class Nemesis {
         long endNanos = System.nanoTime() + time.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             rest(500, 3_000);
+            if (!faults.isEmpty()) {
+                strikeAndRepair();
+            }
+        }
+    }
+
+    private void strikeAndRepair() throws IOException, InterruptedException {
+        await("long gaps have ended or are overdue")
+                .atMost(Rig.WHOLE_LIMIT)
+                .until(() -> gaps.stream().noneMatch(GapWatch::needsQuiet));
+        gaps.forEach(watch -> watch.begin(GapJudge.Kind.NODES, "node faults"));
+        try {
             strike();
             rig.makeWhole();
+        } finally {
+            gaps.forEach(watch -> watch.end(GapJudge.Kind.NODES));
         }
     }
 

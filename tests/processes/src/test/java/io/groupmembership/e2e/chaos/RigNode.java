@@ -69,7 +69,7 @@ final class RigNode {
         return NodeLaunch.ofHome(Home.PATH).with("-Xms32m", "-Xmx192m", "-XX:-UsePerfData", QUICK_COMPILER);
     }
 
-    private static NodePorts ports() {
+    static NodePorts ports() {
         return NodePorts.ofBase(NodePorts.DEFAULT_BASE);
     }
 

@@ -1,8 +1,12 @@
 package io.groupmembership.e2e.leaders;
 
 import io.groupmembership.e2e.processes.AgentProcess;
+import io.groupmembership.e2e.processes.PacketFilter;
 import io.groupmembership.e2e.processes.Signal;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A member that may lead: its application, and its agent, which can be stopped and started again. */
 public final class Candidate {
@@ -19,10 +23,15 @@ public final class Candidate {
     private final String memberId;
     private final Launch launch;
     private final Application application;
+    private final int groupId;
+    private final List<AgentProcess> earlierAgents = new ArrayList<>();
     private AgentProcess agent;
+
     private State state = State.RUNNING;
 
-    Candidate(String memberId, Launch launch, Application application) throws IOException {
+    /** @param groupId the group of users in which its agent runs, if it has a command */
+    Candidate(String memberId, Launch launch, Application application, int groupId) throws IOException {
+        this.groupId = groupId;
         this.memberId = memberId;
         this.launch = launch;
         this.application = application;
@@ -65,8 +74,40 @@ public final class Candidate {
     }
 
     public synchronized void kill() {
-        agent.kill();
+        agent.killAlone();
         state = State.ENDING;
+    }
+
+    public synchronized void killDuringLaunch(Duration delay) {
+        agent.killDuringLaunch(delay);
+        state = State.ENDING;
+    }
+
+    /** End the agent afterwards, because only its output shows its incarnation. */
+    public synchronized void closeOutput() {
+        agent.closeOutput();
+    }
+
+    /** Drops what its agent sends to this port. Heartbeats go on. */
+    public PacketFilter cutHttp(int port) throws IOException, InterruptedException {
+        return PacketFilter.tcpOf(groupId, List.of(port));
+    }
+
+    public boolean hasJoined() throws IOException {
+        return agent().lastIncarnation() != 0;
+    }
+
+    /** The launchers that its killed agents have left behind. */
+    synchronized List<ProcessHandle> orphans() {
+        return earlierAgents.stream()
+                .flatMap(earlier -> earlier.orphans().stream())
+                .toList();
+    }
+
+    synchronized void end() {
+        agent.end();
+        state = State.ENDING;
+        application.end();
     }
 
     /** Lets a paused agent continue, and replaces one that was told to end, once it has ended. */
@@ -74,6 +115,7 @@ public final class Candidate {
         resume();
         if (state == State.ENDING) {
             agent.exitStatus();
+            earlierAgents.add(agent);
             agent = launch.start();
             state = State.RUNNING;
         }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,10 +23,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A group of real agents whose applications record when they lead. The methods that wait need working nodes. */
 public final class Candidates implements Started.Part {
     private static final int BELIEFS_SHOWN = 20;
+
+    /** Plus an agent's port: the group id of its processes, by which a packet filter knows them. */
+    private static final int GROUP_IDS = 30_000;
 
     private final Group group;
     private final String servers;
@@ -34,6 +39,7 @@ public final class Candidates implements Started.Part {
     private final ShardOwners owners = new ShardOwners();
     private final Map<String, URI> withoutShards = new ConcurrentHashMap<>();
     private int shards;
+    private Optional<LeaderCommand> command = Optional.empty();
     private final List<Candidate> all = new CopyOnWriteArrayList<>();
 
     private Candidates(Group group, String servers, Path directory) {
@@ -58,16 +64,42 @@ public final class Candidates implements Started.Part {
      * @param options further options of the agent
      */
     public Candidate join(Path home, String memberId, Readers readers, String... options) throws IOException {
-        String address = "127.0.0.1:" + FreePorts.next();
-        List<String> arguments = new ArrayList<>(List.of("--listen", address));
-        arguments.addAll(List.of(options));
-        Candidate candidate = new Candidate(
+        int port = FreePorts.next();
+        String[] arguments = arguments(port, Stream.of(options));
+        return add(
                 memberId,
-                () -> AgentProcess.ofBuild(
-                        home, directory, servers, group.name(), memberId, arguments.toArray(String[]::new)),
-                new Application(memberId, URI.create("http://" + address), readers, beliefs));
+                port,
+                readers,
+                () -> AgentProcess.ofBuild(home, directory, servers, group.name(), memberId, arguments));
+    }
+
+    /** Starts agents that run a command while they lead, which makes that command the group's work. Needs root. */
+    public void joinWithCommand(List<String> memberIds, String... options) throws IOException {
+        LeaderCommand shared = new LeaderCommand(directory.resolve(group.name()));
+        command = Optional.of(shared);
+        for (String memberId : memberIds) {
+            int port = FreePorts.next();
+            List<String> asGroup = List.of("setpriv", "--regid", String.valueOf(GROUP_IDS + port), "--clear-groups");
+            String[] arguments = arguments(port, Stream.concat(Stream.of(options), shared.arguments().stream()));
+            add(
+                    memberId,
+                    port,
+                    Readers.ACKNOWLEDGING,
+                    () -> AgentProcess.piped(asGroup, directory, servers, group.name(), memberId, arguments));
+        }
+    }
+
+    private static String[] arguments(int port, Stream<String> options) {
+        return Stream.concat(Stream.of("--listen", "127.0.0.1:" + port), options)
+                .toArray(String[]::new);
+    }
+
+    private Candidate add(String memberId, int port, Readers readers, Candidate.Launch launch) throws IOException {
+        URI agent = URI.create("http://127.0.0.1:" + port);
+        Candidate candidate =
+                new Candidate(memberId, launch, new Application(memberId, agent, readers, beliefs), GROUP_IDS + port);
         all.add(candidate);
-        withoutShards.put(memberId, URI.create("http://" + address));
+        withoutShards.put(memberId, agent);
         candidate.agent().incarnation();
         return candidate;
     }
@@ -84,6 +116,34 @@ public final class Candidates implements Started.Part {
     /** Call this when some member may lead. */
     public void awaitShards() {
         await("all shards are being worked on").atMost(Nodes.LIMIT).until(() -> owners.started() == shards);
+    }
+
+    public boolean hasCommand() {
+        return command.isPresent();
+    }
+
+    /** Waits until nothing is left of earlier runs of the command, or of killed agents. */
+    public void awaitOneCopy() {
+        command.ifPresent(LeaderCommand::awaitOneCopy);
+        await("the launchers of killed agents have ended")
+                .atMost(Nodes.LIMIT)
+                .untilAsserted(() -> assertThat(all.stream().flatMap(one -> one.orphans().stream()))
+                        .isEmpty());
+    }
+
+    /** Says for each piece of the group's work whether somebody does it now. Asks no node. */
+    public Map<String, Boolean> work() {
+        if (command.isPresent()) {
+            return Map.of("command", command.get().runs());
+        }
+        Map<String, Boolean> work = new HashMap<>();
+        work.put(
+                "lead",
+                all.stream().anyMatch(one -> one.application().leadership().isPresent()));
+        for (int shard = 0; shard < shards; shard++) {
+            work.put("shard " + shard, owners.isStarted(shard));
+        }
+        return work;
     }
 
     public int shardHandovers() {
@@ -120,6 +180,7 @@ public final class Candidates implements Started.Part {
     public List<String> newViolations() {
         List<String> violations = new ArrayList<>(beliefs.newViolations());
         violations.addAll(owners.newViolations());
+        command.map(LeaderCommand::newViolations).ifPresent(violations::addAll);
         all.stream()
                 .filter(Candidate::hasEndedByItself)
                 .forEach(ended -> violations.add(
@@ -235,10 +296,7 @@ public final class Candidates implements Started.Part {
     @Override
     public void end() {
         owners.end();
-        for (Candidate candidate : all) {
-            candidate.kill();
-            candidate.application().end();
-        }
+        all.forEach(Candidate::end);
     }
 
     @Override

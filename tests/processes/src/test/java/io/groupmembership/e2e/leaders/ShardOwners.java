@@ -99,6 +99,10 @@ public final class ShardOwners {
         return all.stream().mapToInt(owner -> owner.started.size()).sum();
     }
 
+    boolean isStarted(int shard) {
+        return all.stream().anyMatch(owner -> owner.started.contains(shard));
+    }
+
     public synchronized int handovers() {
         return handovers;
     }

@@ -6,26 +6,36 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Started;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A member's agent as a process of its own, started with what follows {@code gm join}. */
 public final class AgentProcess implements Started.Part {
     private static final Pattern MEMBER = Pattern.compile("^member \\S+ incarnation (\\d+) ", Pattern.MULTILINE);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
+    private static final Duration LAUNCH_LIMIT = Duration.ofSeconds(1);
     private static final int WAVE = 10;
 
     private final String id;
     private final Process process;
     private final Path output;
+    private final Set<ProcessHandle> orphans = ConcurrentHashMap.newKeySet();
+    private Optional<Process> outputReader = Optional.empty();
 
     private AgentProcess(String id, Process process, Path output) {
         this.id = id;
@@ -64,6 +74,19 @@ public final class AgentProcess implements Started.Part {
         return start(words, Home.agentJar(), directory, Map.of(), servers, group, id, more);
     }
 
+    /** The same, with its output in a pipe that {@link #closeOutput} can close. */
+    public static AgentProcess piped(
+            List<String> words, Path directory, String servers, String group, String id, String... more)
+            throws IOException {
+        Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
+        List<Process> pipeline = ProcessBuilder.startPipeline(List.of(
+                builder(words, Home.agentJar(), servers, group, id, more),
+                new ProcessBuilder("cat").redirectOutput(output.toFile())));
+        AgentProcess agent = new AgentProcess(id, pipeline.getFirst(), output);
+        agent.outputReader = Optional.of(pipeline.getLast());
+        return Started.add(agent);
+    }
+
     private static AgentProcess start(
             List<String> before,
             Path jar,
@@ -74,6 +97,14 @@ public final class AgentProcess implements Started.Part {
             String id,
             String... more)
             throws IOException {
+        Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
+        ProcessBuilder builder = builder(before, jar, servers, group, id, more).redirectOutput(output.toFile());
+        builder.environment().putAll(environment);
+        return Started.add(new AgentProcess(id, builder.start(), output));
+    }
+
+    private static ProcessBuilder builder(
+            List<String> before, Path jar, String servers, String group, String id, String... more) {
         List<String> command = new ArrayList<>(List.of(
                 NodeLaunch.currentJava().toString(),
                 "-XX:+UseSerialGC",
@@ -91,14 +122,10 @@ public final class AgentProcess implements Started.Part {
                 servers));
         command.addAll(0, before);
         command.addAll(List.of(more));
-        Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
-        builder.environment().putAll(environment);
-        return Started.add(new AgentProcess(id, builder.start(), output));
+        return builder;
     }
 
     /** So that many processes do not start at one instant: waits for the last one now and then. */
@@ -159,6 +186,52 @@ public final class AgentProcess implements Started.Part {
         end();
     }
 
+    /** Kills only the agent. Its launchers have to end its commands, and then themselves. */
+    public void killAlone() {
+        process.children().forEach(orphans::add);
+        process.destroyForcibly();
+    }
+
+    /** The same, so long after it has next started a launcher. If it starts none, it is killed after a second. */
+    public void killDuringLaunch(Duration delay) {
+        Set<Long> before = children();
+        Set<Long> now = before;
+        long endNanos = System.nanoTime() + LAUNCH_LIMIT.toNanos();
+        while (before.containsAll(now) && System.nanoTime() - endNanos < 0) {
+            now = children();
+        }
+        LockSupport.parkNanos(delay.toNanos());
+        process.destroyForcibly();
+        now.forEach(pid -> ProcessHandle.of(pid).ifPresent(orphans::add));
+    }
+
+    /** {@link Process#children} reads all processes of the machine, which takes longer than a launcher's start. */
+    private Set<Long> children() {
+        Set<Long> children = new HashSet<>();
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid() + "/task"))) {
+            for (Path thread : threads.toList()) {
+                Stream.of(Files.readString(thread.resolve("children")).split(" ", -1))
+                        .filter(word -> !word.isEmpty())
+                        .forEach(word -> children.add(Long.valueOf(word)));
+            }
+        } catch (IOException | UncheckedIOException _) {
+            // the agent or one of its threads has ended
+        }
+        return children;
+    }
+
+    /** The launchers that still run although the agent was killed. A zombie has no command. */
+    public List<ProcessHandle> orphans() {
+        return orphans.stream()
+                .filter(one -> one.isAlive() && one.info().command().isPresent())
+                .toList();
+    }
+
+    /** Ends the reader of a {@link #piped} agent's output, as Ctrl-C ends {@code tee}. */
+    public void closeOutput() {
+        outputReader.orElseThrow().destroyForcibly();
+    }
+
     public void terminate() {
         process.destroy();
     }
@@ -176,6 +249,10 @@ public final class AgentProcess implements Started.Part {
 
     @Override
     public void end() {
+        for (ProcessHandle orphan : orphans()) {
+            orphan.descendants().forEach(ProcessHandle::destroyForcibly);
+            orphan.destroyForcibly();
+        }
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         try {

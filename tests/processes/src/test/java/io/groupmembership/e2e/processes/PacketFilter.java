@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Packets on the loopback interface that are lost, until it is ended. */
-final class PacketFilter implements Started.Part {
+/** Packets that are lost, until it is ended. */
+public final class PacketFilter implements Started.Part {
     private static final String PORTS = "-m multiport --dports ";
 
     private final List<String> rule;
@@ -18,19 +18,19 @@ final class PacketFilter implements Started.Part {
         this.rule = rule;
     }
 
-    /** @param match which UDP packets, as iptables is told */
+    /** @param match which UDP packets on the loopback interface, as iptables is told */
     static PacketFilter udp(String... match) throws IOException, InterruptedException {
         return drop("INPUT -i lo -p udp " + String.join(" ", match));
     }
 
-    /** TCP packets to these ports, whoever sends them. */
+    /** TCP packets to these ports on the loopback interface, whoever sends them. */
     static PacketFilter tcpTo(List<Integer> ports) throws IOException, InterruptedException {
         return drop("INPUT -i lo -p tcp " + PORTS + joined(ports));
     }
 
     /** TCP packets to these ports that processes of a group of users send. */
-    static PacketFilter tcpOf(int groupId, List<Integer> ports) throws IOException, InterruptedException {
-        return drop("OUTPUT -o lo -p tcp -m owner --gid-owner " + groupId + " " + PORTS + joined(ports));
+    public static PacketFilter tcpOf(int groupId, List<Integer> ports) throws IOException, InterruptedException {
+        return drop("OUTPUT -p tcp -m owner --gid-owner " + groupId + " " + PORTS + joined(ports));
     }
 
     private static String joined(List<Integer> ports) {
