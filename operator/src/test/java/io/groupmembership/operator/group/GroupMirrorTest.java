@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -51,6 +52,8 @@ final class GroupMirrorTest {
     private GroupMirror mirror;
     private ReadinessReporter readiness;
     private long view;
+
+    private final List<String> joiners = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
@@ -155,6 +158,10 @@ final class GroupMirrorTest {
     }
 
     private void change(String joined, String left) {
+        if (!joined.isEmpty()) {
+            joiners.add(joined);
+            node.setView("a", joiners);
+        }
         view++;
         node.send("event: view\nid: " + (view + 1) + "\ndata: {\"namespace\":\"shop\",\"group\":\"orders\",\"view\":"
                 + view + ",\"joined\":[" + joined + "],\"left\":[" + left + "]}\n\n");
@@ -320,7 +327,22 @@ final class GroupMirrorTest {
     }
 
     @Test
-    void aTerminatingPodIsDrainedIfOnlyTheNodesKnowOfShards() {
+    void aTerminatingPodThatHasJustGainedTheLeadKeepsItAndAStandbyIsDrained() {
+        joins("a");
+        joins("b");
+        awaitEndpoints("all", "a", "b");
+        node.setView("b", joiners);
+
+        terminates("b");
+        await().atMost(Duration.ofSeconds(20)).until(() -> node.shardReads() > 0);
+        terminates("a");
+
+        awaitAmendment("a {\"drained\":true}");
+        assertThat(node.amendments()).noneMatch(amendment -> amendment.startsWith("b "));
+    }
+
+    @Test
+    void onOlderNodesATerminatingLeaderIsDrainedIfTheyKnowOfShards() {
         node.setShards(4);
         joins("a");
         awaitEndpoints("all", "a");
@@ -348,7 +370,7 @@ final class GroupMirrorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTerminatingPodWithoutShardsCostsOneRead(boolean nodeKnowsShards) {
+    void aTerminatingLeaderWithoutShardsCostsOneRead(boolean nodeKnowsShards) {
         if (nodeKnowsShards) {
             node.setShards(0);
         }

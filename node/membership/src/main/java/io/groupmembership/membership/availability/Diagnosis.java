@@ -16,7 +16,6 @@ import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.ShardTable;
 import io.groupmembership.protocol.heartbeat.Availability;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +88,7 @@ public record Diagnosis(
             return Optional.empty();
         }
         long since = report == null ? nowMillis : nowMillis - (nowNanos - report.sinceNanos()) / 1_000_000;
-        String waits = ", and keeps its work until its lease of " + Math.ceilDiv(member.longestLeaseMillis(), 1_000)
+        String waits = ", and nobody takes over until its lease of " + Math.ceilDiv(member.longestLeaseMillis(), 1_000)
                 + " s has expired";
         if (revoked != null && revoked.successor().isPresent()) {
             return Optional.of(new Cause("Replaced", "is being replaced by a new agent" + waits, true, since));
@@ -176,8 +175,7 @@ public record Diagnosis(
 
     private GroupProblem problem(
             String work, String severity, String reason, String detail, @Nullable Long incarnation, long sinceMillis) {
-        String since =
-                Instant.ofEpochSecond(Math.min(sinceMillis, nowMillis) / 1_000).toString();
+        String since = GroupProblem.timeText(Math.min(sinceMillis, nowMillis));
         return new GroupProblem(group.namespace(), group.name(), work, severity, reason, detail, incarnation, since);
     }
 }

@@ -30,6 +30,7 @@ public final class WatchServer implements AutoCloseable {
     private volatile int watchStatus = 200;
     private volatile Optional<String> policy = Optional.empty();
     private volatile boolean answersQuestions = true;
+    private volatile String view = "{\"members\":[]}";
     private volatile OptionalInt shards = OptionalInt.empty();
     private final AtomicInteger shardReads = new AtomicInteger();
     private final List<String> amendments = new CopyOnWriteArrayList<>();
@@ -101,8 +102,18 @@ public final class WatchServer implements AutoCloseable {
         policy = Optional.empty();
     }
 
+    /** What a read of shop/orders gets. It may be ahead of the stream. */
+    public void setView(String leader, List<String> members) {
+        view = "{\"leader\":\"" + leader + "\",\"members\":[" + String.join(",", members) + "]}";
+    }
+
     private void policy(HttpExchange exchange) throws IOException {
         try (exchange) {
+            if (exchange.getRequestURI().getPath().endsWith("/groups/orders")) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(view.getBytes(StandardCharsets.UTF_8));
+                return;
+            }
             if (!exchange.getRequestURI().getPath().endsWith("/policy")) {
                 exchange.sendResponseHeaders(404, -1);
                 return;
@@ -142,7 +153,13 @@ public final class WatchServer implements AutoCloseable {
     private void amend(HttpExchange exchange) throws IOException {
         try (exchange) {
             String id = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
-            amendments.add(id + " " + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            if (body.contains("metadata")) {
+                // as nodes up to 0.3.0 answer for a pod
+                exchange.sendResponseHeaders(400, -1);
+                return;
+            }
+            amendments.add(id + " " + body);
             exchange.sendResponseHeaders(200, -1);
         }
     }

@@ -59,6 +59,7 @@ class ApiServerOutageIT {
                     - name: app
                       image: APPLICATION_IMAGE
                       volumeMounts: [{name: data, mountPath: /data}]
+                      lifecycle: {preStop: {exec: {command: [sh, -c, 'while test -e /data/hold; do sleep 0.2; done']}}}
                       command: [sh, -c]
                       args:
                         - |
@@ -214,6 +215,29 @@ class ApiServerOutageIT {
         System.out.printf(Locale.ROOT, "container killed: the next leader works after %.1f s%n", next.seconds - killed);
         SystemDeployment.operator().restore();
         assertThat(leaderDuringOutage).isNotEqualTo(pod);
+    }
+
+    @Test
+    @Order(4)
+    void aTerminatingLeaderHandsOverItsShardsButLeadsUntilItsHookEnds() {
+        await(
+                "a leader, and shards for everybody",
+                () -> owners().size() == SHARDS + 1 && shardOwners().size() == 3);
+        String pod = leader();
+        kubernetes.onServer("touch", DIRECTORY + "/hold");
+        try {
+            namespace.kubectl("delete", "pod", pod, "--grace-period=300", "--wait=false");
+            await("others have the shards", () -> !shardOwners().contains(pod));
+            double moved = now();
+            await(
+                    "a leader works",
+                    () -> lines().stream().anyMatch(line -> line.work.equals("lead") && line.seconds > moved + 3));
+            assertThat(leader()).isEqualTo(pod);
+        } finally {
+            kubernetes.onServer("rm", DIRECTORY + "/hold");
+        }
+        namespace.kubectl("delete", "pod", pod, "--grace-period=1", "--wait=false", "--ignore-not-found");
+        await("another pod leads", () -> !leader().equals(pod));
     }
 
     /** Returns its process id. */
