@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
 
 /** The worst problems of groups. Its regular scan also lets {@link CurrentProblems} notice when they begin and end. */
 @Singleton
@@ -34,13 +35,21 @@ class ProblemMetrics implements MeterBinder {
         MultiGauge ages = MultiGauge.builder("gm.group.problem.seconds")
                 .description("How long a group has had a problem with its lead or its shards; the worst 100")
                 .register(registry);
-        Runnable refresh = () -> ages.register(
-                problems.all().stream()
-                        .limit(MAX_SERIES)
-                        .map(ProblemMetrics::row)
-                        .toList(),
-                true);
-        var _ = thread.scheduleWithFixedDelay(refresh, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(() -> refresh(ages), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void refresh(MultiGauge ages) {
+        try {
+            ages.register(
+                    problems.all().stream()
+                            .limit(MAX_SERIES)
+                            .map(ProblemMetrics::row)
+                            .toList(),
+                    true);
+        } catch (RuntimeException e) {
+            // otherwise the executor would never run this again
+            Logger.getLogger(ProblemMetrics.class).warn("can't update the metric of groups' problems", e);
+        }
     }
 
     private static MultiGauge.Row<Number> row(GroupProblem one) {

@@ -23,8 +23,8 @@ public class Successors implements Succession.Log, AutoCloseable {
 
     private static final int MAX_WAITING = 4_096;
 
-    /** A handover goes ahead after this time, whoever is next. */
-    private static final long HANDOVER_TIMEOUT_MILLIS = 1_800;
+    /** A handover goes ahead after this time, whoever is next. Two rounds of probes and a commit take less. */
+    private static final long HANDOVER_TIMEOUT_MILLIS = 8_000;
 
     private final Replica replica;
     private final Succession succession;

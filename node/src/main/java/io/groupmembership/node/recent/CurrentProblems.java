@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Runs the {@link Diagnosis} of groups, and remembers since when each has had its problem. Thread-safe; it blocks. */
 @Singleton
@@ -70,8 +69,7 @@ public class CurrentProblems {
     }
 
     private Map<Long, Report> reports(MembershipState state) {
-        long nowNanos = System.nanoTime();
-        return Stream.concat(missed.now(state, nowNanos).stream(), missed.disconnected(state, nowNanos).stream())
-                .collect(Collectors.toMap(one -> one.member().incarnation(), one -> one, (_, later) -> later));
+        return missed.all(state, System.nanoTime()).stream()
+                .collect(Collectors.toMap(one -> one.member().incarnation(), one -> one));
     }
 }

@@ -88,10 +88,8 @@ public class MissedHeartbeats {
                 .toList();
     }
 
-    /** The members that answer heartbeats but can't use the API, as far as they have work or may get some next. */
-    public synchronized List<Report> disconnected(MembershipState state, long nowNanos) {
-        return reported.all(state, nowNanos).stream()
-                .filter(one -> one.availability().isDisconnected())
-                .toList();
+    /** Also those that are disconnected, as far as they have work or may get some next. */
+    public synchronized List<Report> all(MembershipState state, long nowNanos) {
+        return reported.all(state, nowNanos);
     }
 }

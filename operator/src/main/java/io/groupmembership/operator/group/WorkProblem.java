@@ -79,7 +79,12 @@ record WorkProblem(String reason, String message, String state, Optional<Instant
             return own("SidecarRestarted", "the sidecar" + name + " has ended or was restarted", state);
         }
         boolean isExplained = reported.stream().anyMatch(one -> one.work().equals(GroupProblem.LEAD));
-        return usesLead && !isExplained && !(pod.ready() && leader.isReady())
+        // a pod on trial works, but is not ready for Kubernetes
+        boolean isOnTrial = pod.lead()
+                .trial()
+                .filter(trial -> TrialState.parse(trial.state()).phase().isUnderWay())
+                .isPresent();
+        return usesLead && !isExplained && !((pod.ready() || isOnTrial) && leader.isReady())
                 ? own("LeaderNotReady", "the pod" + name + " is not ready", state)
                 : Optional.empty();
     }

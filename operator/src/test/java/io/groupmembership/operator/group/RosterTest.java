@@ -26,6 +26,10 @@ final class RosterTest {
     private static final ContainerState RUNNING = new ContainerState.Running();
 
     static PodInfo pod(int number, boolean ready, boolean terminating, ContainerState state) {
+        return pod(number, ready, terminating, state, PodInfo.LeadInfo.NONE);
+    }
+
+    static PodInfo pod(int number, boolean ready, boolean terminating, ContainerState state, PodInfo.LeadInfo lead) {
         var crash = new ContainerState.Terminated("c", "OOMKilled", 137);
         return new PodInfo(
                 "shop",
@@ -48,7 +52,7 @@ final class RosterTest {
                 Optional.empty(),
                 false,
                 false,
-                PodInfo.LeadInfo.NONE,
+                lead,
                 Optional.empty(),
                 Instant.ofEpochSecond(number),
                 Optional.empty(),

@@ -3,9 +3,11 @@ package io.groupmembership.operator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,19 @@ class WorkProblemTest {
         assertThat(problems(UNREADY)).containsExactly("Unavailable LeaderNotReady");
         assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Waiting("CrashLoopBackOff"))))
                 .containsExactly("Unavailable LeaderNotRunning");
+    }
+
+    @Test
+    void aLeaderThatWorksDuringItsTrialIsHealthy() {
+        var trial = new PodInfo.TrialInfo(
+                new PodTrial(Duration.ofSeconds(30), Duration.ofMinutes(5)),
+                "v2",
+                "leading 2026-01-01T00:00:00Z 0",
+                false);
+        var lead = new PodInfo.LeadInfo(true, true, Optional.empty(), Optional.of(trial), false, 0, List.of());
+
+        assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Running(), lead)))
+                .containsExactly("Healthy OnTrial");
     }
 
     @Test

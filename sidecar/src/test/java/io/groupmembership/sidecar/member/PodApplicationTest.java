@@ -87,6 +87,18 @@ class PodApplicationTest {
     }
 
     @Test
+    void anApplicationThatAsksOnlyLikeABalancerKeepsTheLead() {
+        lead(0);
+        board.tell(agent -> agent.readers().close("first"));
+        for (int i = 0; i < 10; i++) {
+            board.tell(agent -> agent.podApplication().checked(503));
+            pass(5);
+            boolean serves = board.apply(agent -> agent.application().servesAsLeader());
+            assertThat(serves).isTrue();
+        }
+    }
+
+    @Test
     void anApplicationThatStillAsksKeepsTheLeadWhateverTheNodesSay() {
         lead(0);
         board.tell(agent -> agent.podApplication().checked(503));

@@ -85,6 +85,12 @@ public class HeirCheck {
         prober.check(group, member, answer -> heir.answer = answer);
     }
 
+    /** False if only its monitor vouches for it. The next {@link Succession} might then pass it over. */
+    public boolean hasAnswered(Member member) {
+        Heir heir = heirs.get(member.incarnation());
+        return heir != null && heir.answer == Availability.AVAILABLE;
+    }
+
     /** Starts no probe of a member that has never been checked, or has passed. */
     public boolean isKnownUnavailable(Member member, long nowNanos) {
         Heir heir = heirs.get(member.incarnation());

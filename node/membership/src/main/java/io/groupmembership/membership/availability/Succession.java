@@ -13,6 +13,7 @@ import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,8 +30,8 @@ import java.util.function.LongConsumer;
  * Sees to it that an available member follows one that ends its work or can't do it. Every node does this.
  *
  * <ol>
- *   <li>Before a leader hands over, the next in line is probed. If it is unavailable, it is passed over for the first
- *       standby that answers as available.
+ *   <li>Before a leader hands over, the next in line is probed. If it is unavailable, it is passed over for the available
+ *       standby with the highest priority, and among equals for the first in line.
  *   <li>The same happens as soon as the next in line is disconnected, or is silent in a group that outlasts outages. In
  *       other groups a silent member is soon removed, and members that crash together must cause only one view.
  *   <li>A stalled member is replaceable if it holds the lead or shards, and a member that could get them is available.
@@ -40,7 +41,7 @@ import java.util.function.LongConsumer;
  */
 public class Succession {
 
-    /** The most members that are probed at once. Each search takes the next ones. */
+    /** The most members that are probed at once. Half of them are the best ones, and the others change with each search. */
     private static final int MAX_PROBES = 16;
 
     /** The replicated state, as one node has it. */
@@ -82,7 +83,10 @@ public class Succession {
                 done.accept(first.isPresent());
                 return;
             }
-            List<Member> others = log.read(state -> state.standbys(group, Command.MoveLead.MAX_PASSED));
+            List<Member> others = log.read(state -> state.standbys(group, Command.MoveLead.MAX_PASSED)).stream()
+                    .filter(member -> !next.contains(member))
+                    .sorted(Comparator.comparingInt(Member::priority).reversed())
+                    .toList();
             findAvailable(
                     group,
                     others,
@@ -179,7 +183,7 @@ public class Succession {
         return takers.stream().map(taker -> taker.member().incarnation()).toList();
     }
 
-    /** Answers once: with the first member that is available, or with none when all probes have failed. */
+    /** Answers once: with the first available member of the list, or with none when all probes have failed. */
     private void findAvailable(GroupKey group, List<Member> members, Consumer<Optional<Member>> found) {
         List<Member> candidates = new ArrayList<>(members);
         candidates.removeIf(member -> member.revocation() != null || prober.isReported(member));
@@ -188,14 +192,25 @@ public class Succession {
             return;
         }
         if (candidates.size() > MAX_PROBES) {
-            Collections.rotate(candidates, (int) (-searches++ * MAX_PROBES % candidates.size()));
+            List<Member> rest = candidates.subList(MAX_PROBES / 2, candidates.size());
+            Collections.rotate(rest, (int) (-searches++ * MAX_PROBES / 2 % rest.size()));
             candidates.subList(MAX_PROBES, candidates.size()).clear();
         }
-        List<Member> pending = new ArrayList<>(candidates);
+        List<Member> left = new ArrayList<>(candidates);
+        List<Member> available = new ArrayList<>();
         candidates.forEach(member -> prober.check(group, member, answer -> {
-            if (pending.remove(member) && (answer == Availability.AVAILABLE || pending.isEmpty())) {
-                pending.clear();
-                found.accept(Optional.of(member).filter(_ -> answer == Availability.AVAILABLE));
+            if (left.isEmpty()) {
+                return;
+            }
+            if (answer == Availability.AVAILABLE) {
+                available.add(member);
+            } else {
+                left.remove(member);
+            }
+            Optional<Member> best = left.stream().findFirst();
+            if (best.map(available::contains).orElse(true)) {
+                left.clear();
+                found.accept(best);
             }
         }));
     }

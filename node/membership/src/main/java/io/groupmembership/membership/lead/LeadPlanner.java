@@ -112,8 +112,8 @@ public class LeadPlanner {
                 || !(now || ahead.stream().anyMatch(one -> one.isCandidate() && one.priority() < priority))) {
             return Optional.empty();
         }
-        if (heirs.check(best, nowNanos) != HeirCheck.Verdict.AVAILABLE) {
-            awaitsAnswer = true;
+        awaitsAnswer = heirs.check(best, nowNanos) == HeirCheck.Verdict.PENDING;
+        if (!heirs.hasAnswered(best)) {
             recheckNanos = OptionalLong.of(nowNanos + PAUSE_NANOS);
             return Optional.empty();
         }

@@ -34,9 +34,10 @@ public final class ScriptedProber implements Prober {
         }
     }
 
+    /** The newest probe is answered first. */
     public void deliver() {
         while (!held.isEmpty()) {
-            held.removeFirst().run();
+            held.removeLast().run();
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Function;
 /** What stands for a node's own probes and for the thread of its {@link Succession}, in one life of the process. */
 final class NodeAvailability implements Succession.Log {
 
-    private static final long HANDOVER_TIMEOUT_NANOS = 1_800 * World.MILLI;
+    private static final long HANDOVER_TIMEOUT_NANOS = 8_000 * World.MILLI;
 
     final ReportedMembers reported = new ReportedMembers();
     final Succession succession;

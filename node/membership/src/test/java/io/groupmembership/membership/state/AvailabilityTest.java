@@ -56,6 +56,17 @@ class AvailabilityTest implements Succession.Log {
     }
 
     @Test
+    void theStandbyWithTheHighestPriorityFollowsADeadOneEvenIfItAnswersLast() {
+        cluster.in(PAYMENTS, TestCluster.current("d", 1));
+        amend("d", new Command.Amendment.Described(Map.of(LeadPriority.KEY, "5")));
+        prober.answers.put("b", Availability.SILENT);
+        succession.prepare(PAYMENTS, _ -> {});
+        prober.deliver();
+
+        assertThat(standbys()).containsExactly("d");
+    }
+
+    @Test
     void anAgentThatMayNeverAskForANewTokenKeepsItsPlace() {
         cluster.in(PAYMENTS, TestCluster.agent("old", 1));
         cluster.in(PAYMENTS, TestCluster.current("d", 1));
@@ -96,7 +107,7 @@ class AvailabilityTest implements Succession.Log {
         IntStream.range(0, 100).forEach(number -> cluster.in(PAYMENTS, TestCluster.current("m" + number, 1)));
         standbys().forEach(id -> prober.answers.put(id, Availability.WAITS_FOR_LEAD));
         prober.answers.remove("m90");
-        IntStream.range(0, 7).forEach(_ -> says("a", Availability.WAITS_FOR_LEAD));
+        IntStream.range(0, 13).forEach(_ -> says("a", Availability.WAITS_FOR_LEAD));
 
         assertThat(standbys()).startsWith("m90");
     }
@@ -159,7 +170,7 @@ class AvailabilityTest implements Succession.Log {
         amend("b", new Command.Amendment.Described(Map.of(LeadPriority.KEY, "10")));
         planFor(28);
         prober.answers.put("b", Availability.SILENT);
-        planFor(9);
+        planFor(60);
         prober.reported.add("b");
         planFor(100);
         assertThat(cluster.member(PAYMENTS, "a").eligibility().yields()).isFalse();

@@ -74,7 +74,7 @@ class LeadMoves {
                 .thenAccept(answer -> {
                     if (answer != Availability.AVAILABLE) {
                         String why = switch (answer) {
-                            case SILENT -> " does not answer heartbeats";
+                            case SILENT -> " has not answered this node's probe";
                             case STOPPING -> " is stopping";
                             default -> " can't use the nodes' API";
                         };

@@ -10,7 +10,7 @@ import java.time.Duration;
  *   <li>The application is present while it uses this incarnation, and until the last lease that it knows has ended. If
  *       the pod has launchers, only they count, and all must be connected.
  *   <li>If a launcher is not present, the application is missing.
- *   <li>Any other application may have merely stopped asking. If its stream has ended, or a later process asks, a
+ *   <li>Any other application may have merely stopped asking. If its stream has broken, or a later process asks, a
  *       repeated join makes the nodes check the pod. It is missing if it is not present, and they can't decide.
  * </ol>
  */

@@ -78,7 +78,6 @@ public final class Readers {
     /** The reader has stopped for good: ends its stream and its promise. */
     public void close(String name) {
         end(connected.remove(name));
-        agent.podApplication().streamEnded();
         agent.candidacy().closed(name);
         agent.agenda.changed();
     }
