@@ -149,7 +149,7 @@ class AvailabilityTest implements Succession.Log {
         planFor(3);
         assertThat(heirs()).contains(incarnation("b"));
 
-        prober.reported.add("b");
+        prober.answers.put("b", Availability.SILENT);
         planFor(2);
         assertThat(heirs()).containsOnly(incarnation("c"));
     }
