@@ -42,8 +42,12 @@ public class Successors implements Succession.Log, AutoCloseable {
         succession = new Succession(this, missed.prober(thread));
     }
 
-    /** Completes when this member may give up the lead or leave: at once, unless it leads. Never fails. */
-    public CompletableFuture<Boolean> beforeHandover(GroupKey group, long incarnation) {
+    /**
+     * Completes when this member may give up the lead or leave: at once, unless it leads. Never fails.
+     *
+     * @param isByKey whether only its heartbeat key has authorized the request, because the authority is unreachable
+     */
+    public CompletableFuture<Boolean> beforeHandover(GroupKey group, long incarnation, boolean isByKey) {
         Function<MembershipState, Boolean> mustWait = state -> Succession.precedesHandover(state, group, incarnation);
         if (!replica.readAtOnce(mustWait).orElse(true)) {
             return CompletableFuture.completedFuture(true);
@@ -51,7 +55,7 @@ public class Successors implements Succession.Log, AutoCloseable {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
         thread.execute(() -> {
             if (read(mustWait)) {
-                succession.prepare(group, ready::complete);
+                succession.beforeHandover(group, !isByKey, () -> ready.complete(true));
             } else {
                 ready.complete(true);
             }

@@ -87,15 +87,16 @@ class PodApplicationTest {
     }
 
     @Test
-    void anApplicationThatAsksOnlyLikeABalancerKeepsTheLead() {
+    void onlyAStreamThatBreaksPutsTheApplicationInDoubt() {
         lead(0);
         board.tell(agent -> agent.readers().close("first"));
-        for (int i = 0; i < 10; i++) {
-            board.tell(agent -> agent.podApplication().checked(503));
-            pass(5);
-            boolean serves = board.apply(agent -> agent.application().servesAsLeader());
-            assertThat(serves).isTrue();
-        }
+        pass(60);
+        assertThat(StatusBoardAccess.CHECKED).doesNotContain(board);
+
+        Readers.Reader library = connect("second", false);
+        board.tell(_ -> library.disconnected());
+        pass(60);
+        assertThat(StatusBoardAccess.CHECKED).contains(board);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Errand;
 import io.groupmembership.sidecar.rules.Following;
 import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.Joining;
 import io.groupmembership.sidecar.rules.Life;
 import io.groupmembership.sidecar.rules.Self;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +29,21 @@ public final class StatusBoardAccess {
 
     private static final Map<StatusBoard, Following> FOLLOWED = Collections.synchronizedMap(new WeakHashMap<>());
 
+    /** The boards that have had the nodes check their pod. */
+    static final Set<StatusBoard> CHECKED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private StatusBoardAccess() {}
 
     /** Accepts the join that is due, or a repeated one. */
     public static void admit(StatusBoard board, long incarnation, long view) {
         board.tell(agent -> {
             if (!FOLLOWED.containsKey(board)) {
-                agent.life().begin(new Life.Links() {});
+                agent.life().begin(new Life.Links() {
+                    @Override
+                    public void repeat(Joining.Request join) {
+                        CHECKED.add(board);
+                    }
+                });
             }
             agent.life().askForKey();
             assertThat(acceptsJoin(board, agent, incarnation, view)).isTrue();

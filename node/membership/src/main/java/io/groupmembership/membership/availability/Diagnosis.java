@@ -11,6 +11,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.Term;
 import io.groupmembership.membership.availability.ReportedMembers.Report;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
@@ -57,7 +58,12 @@ public record Diagnosis(
                         "Leader" + cause.reason,
                         "the leader " + leader.memberId() + " " + cause.detail,
                         leader.incarnation(),
-                        cause.sinceMillis));
+                        Math.max(cause.sinceMillis, termBeganMillis())));
+    }
+
+    private long termBeganMillis() {
+        List<Term> terms = state.terms(group);
+        return terms.isEmpty() ? 0 : terms.getLast().sinceMillis();
     }
 
     private Optional<GroupProblem> withoutLeader(boolean hasShards) {
@@ -98,7 +104,7 @@ public record Diagnosis(
         }
         return Optional.ofNullable(report).map(one -> switch (one.availability()) {
             case WAITS_FOR_LEAD, WAITS_FOR_SHARDS ->
-                new Cause("Stalled", "runs nothing, because its agent can't use the nodes' API", true, since);
+                new Cause("Stalled", "does not do that work, because its agent can't use the nodes' API", true, since);
             case DISCONNECTED ->
                 new Cause("Disconnected", "can't use the nodes' API, so it can't take or hand over work", false, since);
             case SILENT, AVAILABLE, STOPPING -> new Cause("Silent", "does not answer heartbeats" + waits, true, since);

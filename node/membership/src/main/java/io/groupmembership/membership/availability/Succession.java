@@ -34,6 +34,8 @@ import java.util.function.LongConsumer;
  *       standby with the highest priority, and among equals for the first in line.
  *   <li>The same happens as soon as the next in line is disconnected, or is silent in a group that outlasts outages. In
  *       other groups a silent member is soon removed, and members that crash together must cause only one view.
+ *   <li>If no standby is available at a handover in a group that outlasts outages, they lose their tokens until they ask
+ *       again. Otherwise a leader that restarts would wait behind a dead one for its long lease.
  *   <li>A stalled member is replaceable if it holds the lead or shards, and a member that could get them is available.
  * </ol>
  *
@@ -61,13 +63,37 @@ public class Succession {
         this.prober = prober;
     }
 
-    /** Whether a request in which this member gives up the lead or leaves must wait for {@link #prepare}. */
+    /** Whether a request in which this member gives up the lead or leaves must wait for {@link #beforeHandover}. */
     public static boolean precedesHandover(MembershipState state, GroupKey group, long incarnation) {
         return state.leader(group)
                         .filter(leader -> leader.incarnation() == incarnation && leader.hasLease())
                         .isPresent()
                 && state.level().includes(FormatLevel.SEAT_MOVES)
-                && state.standbys(group, 2).size() == 2;
+                && state.standbys(group, 2).size() >= (state.policy(group).outlasts() ? 1 : 2);
+    }
+
+    /** @param mayTakeTokens false while agents can't ask for new ones, because Kubernetes' API server is down */
+    public void beforeHandover(GroupKey group, boolean mayTakeTokens, Runnable done) {
+        prepare(group, found -> {
+            List<Command> commands = found || !mayTakeTokens ? List.of() : log.read(state -> takeTokens(state, group));
+            commands.forEach(command -> log.propose(command, command.equals(commands.getLast()) ? done : () -> {}));
+            if (commands.isEmpty()) {
+                done.run();
+            }
+        });
+    }
+
+    /** A drain that the same command undoes takes a standby's token, and has no effect on a member that leads by then. */
+    private static List<Command> takeTokens(MembershipState state, GroupKey group) {
+        return state.standbys(group, state.policy(group).outlasts() ? MAX_PROBES : 0).stream()
+                .filter(member -> member.spec().countsSeats())
+                .map(member ->
+                        amend(group, member, new Command.Amendment.Drained(true), new Command.Amendment.Drained(false)))
+                .toList();
+    }
+
+    private static Command amend(GroupKey group, Member member, Command.Amendment... amendments) {
+        return new Command.Amend(group, member.memberId(), OptionalLong.of(member.incarnation()), List.of(amendments));
     }
 
     /**
@@ -75,7 +101,7 @@ public class Succession {
      *
      * @param done gets whether any standby is available
      */
-    public void prepare(GroupKey group, Consumer<Boolean> done) {
+    private void prepare(GroupKey group, Consumer<Boolean> done) {
         Optional<Member> leader = log.read(state -> state.leader(group));
         List<Member> next = log.read(state -> state.standbys(group, 1));
         findAvailable(group, next, first -> {
@@ -223,11 +249,7 @@ public class Succession {
         return change.amended().stream()
                 .filter(member -> member.spec().countsSeats()
                         && change.news().amendments().get(member.incarnation()) == Happening.PASSED_OVER)
-                .<Command>map(member -> new Command.Amend(
-                        change.group(),
-                        member.memberId(),
-                        OptionalLong.of(member.incarnation()),
-                        List.of(new Command.Amendment.Leads(true))))
+                .map(member -> amend(change.group(), member, new Command.Amendment.Leads(true)))
                 .toList();
     }
 

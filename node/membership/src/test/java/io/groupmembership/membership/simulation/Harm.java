@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.lease.Drift;
@@ -136,6 +137,17 @@ final class Harm {
         long settledNanos = Math.max(heirlessNanos.getOrDefault(job, 0L), conditions.nodesChangedNanos);
         if (isHandover && times.isOver(settledNanos, 2 * FailoverTimes.RETRY_NANOS)) {
             checkHeir("handover", job, member, PROBE_NANOS);
+        }
+        // with a long lease, a dead member must not get the lead even if no other standby could
+        if (isHandover
+                && job == Liveness.LEAD
+                && !agentOf(member).alive
+                && members.stream().anyMatch(former -> before != null && former.incarnation() == before)
+                && conditions.policiesSince(world.now()).stream().allMatch(GroupPolicy::outlasts)
+                && times.isOver(
+                        Math.max(conditions.apiOutageNanos, conditions.nodesChangedNanos),
+                        2 * FailoverTimes.RETRY_NANOS)) {
+            checkHeir("last standby", job, member, PROBE_NANOS);
         }
     }
 

@@ -106,6 +106,17 @@ class LivenessMutationTest {
                         "needless removal",
                         1065,
                         new ProbesNobody()),
+                new LeadMutation("the last standby leads even if it is dead", "bad last standby", 8902, new Parts() {
+                    @Override
+                    Succession succession(Succession.Log log, Prober prober) {
+                        return new Succession(log, prober) {
+                            @Override
+                            public void beforeHandover(GroupKey group, boolean mayTakeTokens, Runnable done) {
+                                super.beforeHandover(group, false, done);
+                            }
+                        };
+                    }
+                }),
                 new LeadMutation("an idle member is removed", "needless removal", 2, new Parts() {
                     @Override
                     Succession succession(Succession.Log log, Prober prober) {

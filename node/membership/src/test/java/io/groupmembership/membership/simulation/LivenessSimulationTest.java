@@ -10,6 +10,12 @@ class LivenessSimulationTest {
     static final int QUICK_SEEDS = 20;
 
     @Test
+    void aNewMemberThatNeverGetsAStreamGetsNoShards() {
+        assertThat(Simulation.run(Plan.ofLiveness(1_094), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);

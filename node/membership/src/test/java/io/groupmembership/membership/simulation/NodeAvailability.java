@@ -83,7 +83,7 @@ final class NodeAvailability implements Succession.Log {
             }
         };
         simulation.world.timer(node, simulation.world.now() + HANDOVER_TIMEOUT_NANOS, once);
-        succession.prepare(group, _ -> once.run());
+        succession.beforeHandover(group, !simulation.conditions.apiServerIsDown, once);
     }
 
     void viewChanged(ViewChange change) {

@@ -47,7 +47,7 @@ class AvailabilityTest implements Succession.Log {
     @Test
     void aHandoverPassesOverADeadStandbyWhichGetsANewTokenWithoutAsking() {
         prober.answers.put("b", Availability.SILENT);
-        succession.prepare(PAYMENTS, _ -> {});
+        succession.beforeHandover(PAYMENTS, true, () -> {});
         prober.deliver();
         assertThat(standbys()).containsExactly("c");
 
@@ -60,10 +60,22 @@ class AvailabilityTest implements Succession.Log {
         cluster.in(PAYMENTS, TestCluster.current("d", 1));
         amend("d", new Command.Amendment.Described(Map.of(LeadPriority.KEY, "5")));
         prober.answers.put("b", Availability.SILENT);
-        succession.prepare(PAYMENTS, _ -> {});
+        succession.beforeHandover(PAYMENTS, true, () -> {});
         prober.deliver();
 
         assertThat(standbys()).containsExactly("d");
+    }
+
+    @Test
+    void deadStandbysWithALongLeaseLoseTheirTokensUnlessTheyCouldNotAskAgain() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.outlasting(100_000, 10)));
+        prober.reported.addAll(List.of("b", "c"));
+        succession.beforeHandover(PAYMENTS, false, () -> {});
+        assertThat(standbys()).containsExactly("b", "c");
+
+        succession.beforeHandover(PAYMENTS, true, () -> {});
+        amend("c", new Command.Amendment.Leads(true));
+        assertThat(standbys()).containsExactly("c");
     }
 
     @Test
@@ -71,7 +83,7 @@ class AvailabilityTest implements Succession.Log {
         cluster.in(PAYMENTS, TestCluster.agent("old", 1));
         cluster.in(PAYMENTS, TestCluster.current("d", 1));
         prober.reported.addAll(List.of("b", "c", "old"));
-        succession.prepare(PAYMENTS, _ -> {});
+        succession.beforeHandover(PAYMENTS, true, () -> {});
         prober.deliver();
 
         assertThat(standbys()).contains("old");

@@ -64,7 +64,7 @@ class Amendments {
             // the weaker form needs one idempotency key for all repetitions, but a member's differs from its pod's
             boolean isByKey = OutageAccess.isByKey(http);
             result = successors
-                    .beforeHandover(group, incarnation.orElse(0))
+                    .beforeHandover(group, incarnation.orElse(0), isByKey)
                     .thenCompose(_ ->
                             isByKey ? handovers.namingToken(amend, token, key) : handovers.giveUp(amend, token, key));
         } else if (key.isEmpty() && isFromOldAgent(http, amend)) {

@@ -87,7 +87,7 @@ class Leaves {
         if (incarnation.isPresent()) {
             result = goodbyes.leaving(http, group, memberId, incarnation.getAsLong(), evidence)
                     .thenCompose(command -> successors
-                            .beforeHandover(group, incarnation.getAsLong())
+                            .beforeHandover(group, incarnation.getAsLong(), false)
                             .thenCompose(_ -> propose.apply(command)));
         } else if (revoke.isPresent()) {
             result = QueryParameters.isTrue(http, "running")

@@ -218,7 +218,7 @@ public final class ApplicationState {
     /** Whether the member should get the leader's work. */
     public boolean servesAsLeader() {
         agent.availability().askedAboutLead();
-        agent.podApplication().asks();
+
         return serves() && term() != 0;
     }
 }

@@ -58,7 +58,7 @@ public final class Following implements Life.Stage {
         lag = agent.parts.streamLag(agent.agenda.now());
         backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
         knownView = Math.max(0, view - 1);
-        connectedUntilNanos = agent.agenda.after(RECONNECT_TIME);
+        connectedUntilNanos = agent.agenda.now();
         // otherwise the stream could begin after a change of this member
         fullViewNeeded = !isFirstView;
     }

@@ -47,6 +47,7 @@ class PlannedChangesIT {
                 .add("preferred-member-was-never-reached", PlannedChangesIT::preferredMemberWasNeverReached)
                 .add("move-to-a-dead-member", PlannedChangesIT::moveToADeadMember)
                 .add("drain-before-a-dead-standby", PlannedChangesIT::drainBeforeADeadStandby)
+                .add("restart-before-the-last-standby-which-is-dead", PlannedChangesIT::restartBeforeADeadStandby)
                 .add("drain-beside-a-dead-taker", PlannedChangesIT::drainBesideADeadTaker)
                 .add("one-shard-stops-slowly", PlannedChangesIT::oneShardStopsSlowly)
                 .add("eviction-with-a-slow-stop-command", PlannedChangesIT::evictionWithASlowStopCommand)
@@ -104,6 +105,20 @@ class PlannedChangesIT {
         return () -> {
             b.kill();
             trial.drain(a);
+            trial.awaitWorker(c);
+        };
+    }
+
+    private static Trial.Step restartBeforeADeadStandby(Trial trial) throws Exception {
+        trial.outlast();
+        AgentProcess a = trial.join("a");
+        AgentProcess b = trial.join("b");
+        return () -> {
+            b.kill();
+            a.terminate();
+            trial.group()
+                    .awaitView("a has left", view -> !Group.incarnations(view).containsKey("a"));
+            AgentProcess c = trial.join("c");
             trial.awaitWorker(c);
         };
     }
