@@ -7,6 +7,7 @@ import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import jakarta.inject.Singleton;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,13 @@ public class CurrentProblems {
     }
 
     private List<GroupProblem> of(MembershipState state, GroupKey group, Map<Long, Report> reports) {
-        return new Diagnosis(state, group, reports, System.nanoTime(), System.currentTimeMillis())
+        return new Diagnosis(
+                        state,
+                        group,
+                        reports,
+                        System.nanoTime(),
+                        System.currentTimeMillis(),
+                        seconds -> Instant.ofEpochSecond(seconds).toString())
                 .problems().stream()
                         .map(one -> one.withSince(since.getOrDefault(Key.of(one), one.since())))
                         .toList();

@@ -108,8 +108,14 @@ class ProblemsApiTest {
     private List<String> reasonsIf(long incarnation, Availability availability) {
         Report report = new Report(
                 new PeerMessage.Question(group, "", incarnation, 1), "node-2", 1, GroupPolicy.DEFAULT, availability, 0);
-        return reasons(
-                replica.read(state -> new Diagnosis(state, group, Map.of(incarnation, report), 0, 0).problems()));
+        return reasons(replica.read(state -> new Diagnosis(
+                        state,
+                        group,
+                        Map.of(incarnation, report),
+                        0,
+                        0,
+                        seconds -> Instant.ofEpochSecond(seconds).toString())
+                .problems()));
     }
 
     private List<String> reasons() {

@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.api;
 
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +40,6 @@ public record GroupProblems(int total, List<GroupProblem> problems) {
 
         /** Nothing is wrong. */
         public static final String INFO = "info";
-
-        /** A time in the form of {@code since}. It has whole seconds, so that the texts sort by time. */
-        public static String timeText(long epochMillis) {
-            return Instant.ofEpochSecond(epochMillis / 1_000).toString();
-        }
 
         public GroupProblem withSince(String time) {
             return new GroupProblem(namespace, group, work, severity, reason, detail, incarnation, time);

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +32,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The state does not record when a problem began, so each has the latest time at which it can have begun.
  *
  * @param reports the silent and the disconnected members, by incarnation
+ * @param formatTime turns seconds since 1970 into a time of the API
  */
 public record Diagnosis(
-        MembershipState state, GroupKey group, Map<Long, Report> reports, long nowNanos, long nowMillis) {
+        MembershipState state,
+        GroupKey group,
+        Map<Long, Report> reports,
+        long nowNanos,
+        long nowMillis,
+        LongFunction<String> formatTime) {
 
     /** @param stops whether the work is not being done */
     private record Cause(String reason, String detail, boolean stops, long sinceMillis) {}
@@ -181,7 +188,7 @@ public record Diagnosis(
 
     private GroupProblem problem(
             String work, String severity, String reason, String detail, @Nullable Long incarnation, long sinceMillis) {
-        String since = GroupProblem.timeText(Math.min(sinceMillis, nowMillis));
+        String since = formatTime.apply(Math.min(sinceMillis, nowMillis) / 1_000);
         return new GroupProblem(group.namespace(), group.name(), work, severity, reason, detail, incarnation, since);
     }
 }
