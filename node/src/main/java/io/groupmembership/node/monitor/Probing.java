@@ -42,7 +42,7 @@ final class Probing {
         private final TcpConnection line;
         private final Connection connection;
         private long firstSequence = Long.MAX_VALUE;
-        private boolean repeats;
+        private int pings;
 
         Probed(MonitoredMember member, String asker, long nowNanos) {
             this.member = member;
@@ -83,10 +83,10 @@ final class Probing {
             if (wire.sendByUdp(key, target)) {
                 wire.meter().probesSent++;
             }
-            if (repeats) {
+            if (pings > 0) {
                 boolean _ = line.request(target, nowNanos, LeasedMember.patienceNanos(member.intervalNanos()));
             }
-            repeats = true;
+            pings++;
         }
 
         @Override
@@ -139,7 +139,10 @@ final class Probing {
             if (wire.authentic(answer, memberHash, keys) == null) {
                 return false;
             }
-            reached(answer.availability());
+            // an agent that has only just joined has its stream by the next ping
+            if (pings > 1 || !answer.availability().isDisconnected() || !asker.equals(FailureDetector.THIS_NODE)) {
+                reached(answer.availability());
+            }
             return true;
         }
     }

@@ -74,22 +74,32 @@ public class Succession {
 
     /** @param mayTakeTokens false while agents can't ask for new ones, because Kubernetes' API server is down */
     public void beforeHandover(GroupKey group, boolean mayTakeTokens, Runnable done) {
-        prepare(group, found -> {
-            List<Command> commands = found || !mayTakeTokens ? List.of() : log.read(state -> takeTokens(state, group));
-            commands.forEach(command -> log.propose(command, command.equals(commands.getLast()) ? done : () -> {}));
-            if (commands.isEmpty()) {
-                done.run();
-            }
-        });
+        List<Member> probed = log.read(state ->
+                state.standbys(group, mayTakeTokens && state.policy(group).outlasts() ? MAX_PROBES / 2 : 0));
+        prepare(group, found -> takeTokens(group, found ? List.of() : probed, done));
     }
 
-    /** A drain that the same command undoes takes a standby's token, and has no effect on a member that leads by then. */
-    private static List<Command> takeTokens(MembershipState state, GroupKey group) {
-        return state.standbys(group, state.policy(group).outlasts() ? MAX_PROBES : 0).stream()
-                .filter(member -> member.spec().countsSeats())
-                .map(member ->
-                        amend(group, member, new Command.Amendment.Drained(true), new Command.Amendment.Drained(false)))
-                .toList();
+    /**
+     * A standby loses its token if one command makes it unready and ready again, but a member that leads by then does not.
+     * A drain would also work for members that stand by unready, but it could undo somebody else's drain. A report of
+     * readiness is repeated until the view shows it.
+     */
+    private void takeTokens(GroupKey group, List<Member> standbys, Runnable done) {
+        if (standbys.isEmpty()) {
+            done.run();
+            return;
+        }
+        Member member = standbys.getFirst();
+        Runnable next = () -> takeTokens(group, standbys.subList(1, standbys.size()), done);
+        boolean isUnchanged = log.read(state -> state.member(group, member.memberId())
+                .filter(now -> now.eligibility().equals(member.eligibility()))
+                .isPresent());
+        if (isUnchanged && member.spec().countsSeats() && !member.spec().standsBy()) {
+            log.propose(
+                    amend(group, member, new Command.Amendment.Ready(false), new Command.Amendment.Ready(true)), next);
+        } else {
+            next.run();
+        }
     }
 
     private static Command amend(GroupKey group, Member member, Command.Amendment... amendments) {

@@ -142,6 +142,7 @@ final class Harm {
         if (isHandover
                 && job == Liveness.LEAD
                 && !agentOf(member).alive
+                && !member.spec().standsBy()
                 && members.stream().anyMatch(former -> before != null && former.incarnation() == before)
                 && conditions.policiesSince(world.now()).stream().allMatch(GroupPolicy::outlasts)
                 && times.isOver(

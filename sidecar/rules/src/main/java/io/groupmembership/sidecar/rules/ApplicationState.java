@@ -218,7 +218,6 @@ public final class ApplicationState {
     /** Whether the member should get the leader's work. */
     public boolean servesAsLeader() {
         agent.availability().askedAboutLead();
-
         return serves() && term() != 0;
     }
 }
