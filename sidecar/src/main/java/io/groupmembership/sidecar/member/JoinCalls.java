@@ -92,7 +92,7 @@ final class JoinCalls {
             call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_LIMIT, ATTEMPT_LIMIT);
             board.tell(agent -> agent.podApplication().checked(call.status()));
         } catch (IOException e) {
-            // it is repeated as long as there is a reason
+            board.tell(agent -> agent.podApplication().checked(0));
         }
     }
 

@@ -240,6 +240,9 @@ final class AgentCalls {
     }
 
     void repeat(Joining.Request join) {
+        if (simulation.plan.checksLiveness() && !(node.alive && agent.host.sendsRequests())) {
+            agent.tellIn(CONNECT_NANOS, state -> state.podApplication().checked(0));
+        }
         deliver(
                 node,
                 command(join),

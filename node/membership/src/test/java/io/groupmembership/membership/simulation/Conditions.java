@@ -31,6 +31,9 @@ final class Conditions {
     /** When a node last stopped or started. */
     long nodesChangedNanos;
 
+    /** When a policy last changed the number of monitors, which gives all members new ones. */
+    long seatsChangedNanos = Host.NEVER;
+
     // when each outage was last seen
     long outageNanos = Host.NEVER;
     long apiOutageNanos = Host.NEVER;
@@ -85,6 +88,7 @@ final class Conditions {
 
     /** The policies whose leases may have been running at that time or later. */
     List<GroupPolicy> policiesSince(long nanos) {
+        policies.put(policy(), simulation.world.now());
         return policies.entrySet().stream()
                 .filter(one -> one.getValue() + Drift.BOUND.waited(one.getKey().leaseMillis() * World.MILLI) >= nanos)
                 .map(Map.Entry::getKey)

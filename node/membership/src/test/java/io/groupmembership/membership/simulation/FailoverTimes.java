@@ -92,8 +92,8 @@ final class FailoverTimes {
         if (!holder.alive || holder.left || holder.host.heartbeatsAreCut) {
             return false;
         }
-        if (!holder.host.isConnected()) {
-            return holder.isReleased || runsOtherWork;
+        if (!holder.host.isConnected() && (holder.isReleased || runsOtherWork)) {
+            return true;
         }
         if (conditions.lacksApiServer(holder) && !conditions.hasJoined(holder)) {
             boolean onlyPolled = holder.applications.stream().allMatch(one -> one.kind == Application.Kind.POLLS);

@@ -117,7 +117,9 @@ final class Harm {
 
     /** @param heirs the able members that could take the job */
     void held(int job, Optional<Member> holder, List<Member> heirs) {
-        if (heirs.stream().noneMatch(heir -> job != Liveness.LEAD || heir.leadOrder() != 0)) {
+        if (heirs.stream()
+                .noneMatch(
+                        heir -> job != Liveness.LEAD || (heir.leadOrder() != 0 && !holder.equals(Optional.of(heir))))) {
             heirlessNanos.put(job, world.now());
         }
         Long before = holders.put(job, holder.map(Member::incarnation).orElse(0L));

@@ -200,7 +200,9 @@ final class Liveness {
                 gap.allowedNanos,
                 holder.map(member -> times.nanos(agentOf(member), member, gap.sinceNanos))
                         .orElseGet(() -> times.handoverNanos(gap.sinceNanos)));
-        long sinceNanos = Math.max(gap.sinceNanos, conditions.nodesChangedNanos + FailoverTimes.RETRY_NANOS);
+        long sinceNanos = Math.max(
+                gap.sinceNanos,
+                Math.max(conditions.nodesChangedNanos, conditions.seatsChangedNanos) + FailoverTimes.RETRY_NANOS);
         if (agent.isPresent()) {
             Host host = agent.get().host;
             sinceNanos = Math.max(sinceNanos, host.changedNanos);

@@ -163,6 +163,9 @@ final class LivenessFaults extends Faults {
         GroupPolicy policy = new GroupPolicy(
                 like.intervalMillis(), like.misses(), maxMembers, like.seats(), like.preempts(), like.outlastMillis());
         tell(policy.toString());
+        if (policy.seats() != conditions.policy().seats()) {
+            conditions.seatsChangedNanos = world.now();
+        }
         admin(new Command.PutPolicy(PAYMENTS, policy));
     }
 
@@ -224,7 +227,10 @@ final class LivenessFaults extends Faults {
 
     private void lose(Agent agent) {
         changed(agent, "is lost with its machine");
-        agent.needsItsLease = true;
+        // nobody is left to say goodbye for an earlier agent of this machine either
+        simulation.agents().stream()
+                .filter(one -> one.host.equals(agent.host))
+                .forEach(one -> one.needsItsLease = true);
         if (agent instanceof PodAgent ofPod) {
             ofPod.ends = true;
             ofPod.endApplication();

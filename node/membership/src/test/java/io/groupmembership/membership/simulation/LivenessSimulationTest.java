@@ -16,6 +16,12 @@ class LivenessSimulationTest {
     }
 
     @Test
+    void aPodWhoseApplicationHasRestartedLosesTheLeadAlthoughItReachesNoNode() {
+        assertThat(Simulation.run(Plan.ofLiveness(2_753), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);

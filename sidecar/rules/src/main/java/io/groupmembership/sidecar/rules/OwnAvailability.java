@@ -38,6 +38,7 @@ public final class OwnAvailability {
         }
         boolean wantsLead = agent.settings.whileLeader().isPresent()
                 || agent.readers().isAnyConnected()
+                || agent.podApplication().isMissing()
                 || pollsUntilNanos - agent.agenda.now() > 0;
         if (runsWork() || (wantsLead && agent.candidacy().leads())) {
             return Availability.DISCONNECTED;

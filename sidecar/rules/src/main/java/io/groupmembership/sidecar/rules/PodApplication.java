@@ -78,9 +78,13 @@ public final class PodApplication {
         }
     }
 
-    /** A node has answered the repeated join. */
+    boolean isMissing() {
+        return isMissing;
+    }
+
+    /** @param status of the answer to the repeated join; 0 if there was none */
     public void checked(int status) {
-        isUndecided = status >= 500;
+        isUndecided = status == 0 || status >= 500;
         needsCheck = isUndecided;
         agent.agenda.changed();
     }
