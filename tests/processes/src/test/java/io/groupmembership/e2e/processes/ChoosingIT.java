@@ -135,7 +135,7 @@ class ChoosingIT {
 
     @Test
     void aKilledAgentStaysIfItsStopCommandFailsUntilAPersonDeclaresItDead() throws Exception {
-        Group group = new Group(cluster, "declared").withPolicy(Map.of("intervalMillis", 2_000, "misses", 10));
+        Group group = new Group(cluster, "declared").withPolicy(Map.of("intervalMillis", 5_000, "misses", 10));
         AgentProcess a = join("declared", "a", "--while-leader", "--stop-command", "false");
         AgentProcess b = join("declared", "b", "--while-leader");
         awaitWork(a);
