@@ -88,6 +88,8 @@ class PodFailoverIT {
         Pod third = pod(trial, "third", 7);
         trial.awaitWriters(first.container.pid(), 1);
         return () -> {
+            // priorities have no effect after a leader that has failed within its first 30 s
+            trial.keepsWorking(Duration.ofSeconds(30), () -> {}).take();
             for (Pod next : List.of(second, third, fourth)) {
                 trial.keepsWorking(Duration.ofSeconds(5), () -> {}).take();
                 trial.writers().forEach(ProcessHandle::destroy);
