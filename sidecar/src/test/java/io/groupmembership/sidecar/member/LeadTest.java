@@ -73,7 +73,7 @@ class LeadTest {
                 "snapshot",
                 3,
                 FakeNode.view(3, "a", "a", 17).replace("\"memberId\":\"x\"", '"' + PodRun.METADATA + "\":\"app=1\""));
-        await().until(() -> board.now().view() == 3);
+        await().until(() -> board.apply(agent -> agent.life().isInformed()));
         confirm(lease);
     }
 
