@@ -92,6 +92,13 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} lacks processor time, and finds crashes late'
           runbook: docs/alerts.md#groupmembershipnodelate
 
+      - alert: GroupMembershipLeasesLapsed
+        expr: increase(gm_leases_lapsed_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} did not renew the leases of healthy members, so their work stopped'
+          runbook: docs/alerts.md#groupmembershipleaseslapsed
+
       # A tenth of a large disk is plenty.
       - alert: GroupMembershipDiskNearlyFull
         expr: gm_disk_free_bytes < 0.1 * gm_disk_size_bytes and gm_disk_free_bytes < 2e9

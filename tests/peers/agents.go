@@ -7,7 +7,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.uber.org/zap"
 )
 
@@ -70,18 +69,10 @@ func (c *etcdCluster) campaign(place int) (leave func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	placed := make(chan error, 1)
-	client.Watcher = noticedWatcher{client.Watcher, placed}
-	session, err := concurrency.NewSession(client, concurrency.WithTTL(15))
-	if err != nil {
+	session, err := standInLine(client, "agents")
+	if session == nil {
 		_ = client.Close()
 		return nil, err
-	}
-	go func() { offer(placed, concurrency.NewElection(session, "agents").Campaign(client.Ctx(), address(1))) }()
-	select {
-	case err = <-placed:
-	case <-time.After(patience):
-		err = context.DeadlineExceeded
 	}
 	return func() { _, _ = session.Close(), client.Close() }, err
 }

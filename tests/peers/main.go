@@ -40,6 +40,12 @@ func main() {
 		ctlv3.MustStart()
 		return
 	}
+	if len(os.Args) == 4 && os.Args[1] == "crowd" {
+		if err := runCrowd(os.Args[2], os.Args[3]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if len(os.Args) > 3 && os.Args[1] == "zookeeper-lock" {
 		holdZooKeeperLock(os.Args[2], os.Args[3:])
 		return

@@ -180,6 +180,22 @@ tests:
               summary: 'Group membership shop/demo: node demo-0 lacks processor time, and finds crashes late'
               runbook: docs/alerts.md#groupmembershipnodelate
 
+  - name: leases that a node did not renew
+    interval: 1m
+    input_series:
+      - {series: 'gm_leases_lapsed_total{gm_cluster="shop/demo", pod="demo-0"}', values: '0x4 330x20'}
+      - {series: 'gm_leases_lapsed_total{gm_cluster="shop/demo", pod="demo-1"}', values: '7x25'}
+    alert_rule_test:
+      - {alertname: GroupMembershipLeasesLapsed, eval_time: 4m}
+      - alertname: GroupMembershipLeasesLapsed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, gm_cluster: shop/demo, pod: demo-0}
+            exp_annotations:
+              summary: 'Group membership shop/demo: node demo-0 did not renew the leases of healthy members, so their work stopped'
+              runbook: docs/alerts.md#groupmembershipleaseslapsed
+      - {alertname: GroupMembershipLeasesLapsed, eval_time: 20m}
+
   # a: 5 % of 1 GiB; b: half of it; c: 5 % of 1 TB
   - name: a small disk that is nearly full
     interval: 1m

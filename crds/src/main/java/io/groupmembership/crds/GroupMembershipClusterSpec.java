@@ -158,7 +158,7 @@ public record GroupMembershipClusterSpec(
     /** Returns a new object each time, because it is mutable. */
     public static ResourceRequirements defaultResources() {
         return new ResourceRequirementsBuilder()
-                .addToRequests("cpu", new Quantity("100m"))
+                .addToRequests("cpu", new Quantity("300m"))
                 .addToRequests("memory", new Quantity("256Mi"))
                 .addToLimits("memory", new Quantity("2Gi"))
                 .build();

@@ -138,7 +138,7 @@ spec:
                   type: object
                   description: The resource requests and limits of a node's container. If you set this, set all of it.
                   default:
-                    requests: {cpu: 100m, memory: 256Mi}
+                    requests: {cpu: 300m, memory: 256Mi}
                     limits: {memory: 2Gi}
                   x-kubernetes-validations:
                     - rule: >-

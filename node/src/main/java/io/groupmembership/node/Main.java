@@ -2,6 +2,7 @@ package io.groupmembership.node;
 
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.admin.WaitingRoom;
+import io.groupmembership.node.health.HealthPort;
 import io.groupmembership.node.identity.DataLock;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     /** Less than the 30 s after which Kubernetes kills a node, so that the log has the reason. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(25);
+
+    private static final int MAX_PORT = 65_535;
 
     private Main() {}
 
@@ -107,6 +110,9 @@ public final class Main {
 
     /** Waits to be formed if there is no cluster file and the volume is empty. */
     private static NodeIdentity identity(String nodeId, Path dataDirectory, NodeTls tls) {
+        Optional<Integer> healthPort = setting("gm.health-port")
+                .filter(text -> !text.isEmpty())
+                .map(text -> port("gm.health-port", text, 1, MAX_PORT));
         Optional<String> clusterFile = setting("gm.cluster-file");
         if (clusterFile.isPresent()) {
             NodeIdentity identity = NodeIdentity.load(nodeId, Path.of(clusterFile.get()), dataDirectory);
@@ -117,12 +123,16 @@ public final class Main {
         String host = required("gm.host");
         String bind = setting("gm.bind").orElse("0.0.0.0");
         checkPlainText(tls, bind);
-        int basePort = basePort(setting("gm.base-port").orElse(String.valueOf(NodePorts.DEFAULT_BASE)));
+        int basePort = setting("gm.base-port")
+                .map(text -> port("gm.base-port", text, NodePorts.MIN_BASE, NodePorts.MAX_BASE))
+                .orElse(NodePorts.DEFAULT_BASE);
         Volume.prepare(dataDirectory);
         DataLock.take(dataDirectory);
         Volume volume = Volume.open(dataDirectory, nodeId);
         if (volume.formed().isEmpty()) {
+            Optional<HealthPort> health = healthPort.map(port -> new HealthPort(bind, port, () -> true, () -> false));
             volume = WaitingRoom.await(dataDirectory, volume, host, bind, NodePorts.ofBase(basePort), tls);
+            health.ifPresent(HealthPort::close);
         }
         volume = ForcedRecovery.finish(NodeIdentity.ofVolume(dataDirectory, volume, host, bind, basePort));
         return NodeIdentity.ofVolume(dataDirectory, volume, host, bind, basePort);
@@ -136,17 +146,16 @@ public final class Main {
         PlainText.check(tls.isOn(), bind, insecure.equals("true"));
     }
 
-    private static int basePort(String text) {
+    private static int port(String name, String text, int least, int most) {
         try {
             int port = Integer.parseInt(text);
-            if (port >= NodePorts.MIN_BASE && port <= NodePorts.MAX_BASE) {
+            if (port >= least && port <= most) {
                 return port;
             }
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw new IdentityException(
-                "gm.base-port must be " + NodePorts.MIN_BASE + " to " + NodePorts.MAX_BASE + ", not '" + text + "'");
+        throw new IdentityException(name + " must be " + least + " to " + most + ", not '" + text + "'");
     }
 
     private static String required(String name) {

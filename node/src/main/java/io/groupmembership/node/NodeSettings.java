@@ -31,6 +31,9 @@ public interface NodeSettings {
     @WithDefault("7700")
     int basePort();
 
+    /** A port that answers only /q/health/live and /q/health/ready, in plain text and ahead of all clients. */
+    Optional<Integer> healthPort();
+
     /** The directory for the node's identity, log and snapshots. Required. */
     Path dataDir();
 

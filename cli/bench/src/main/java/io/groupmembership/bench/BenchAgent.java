@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -44,17 +45,22 @@ final class BenchAgent implements Crowd.Member {
         final LongAdder removed = new LongAdder();
         volatile String lastRemark = "";
 
-        private final ServerOptions.Target target;
+        private final Function<String, NodeList> nodes;
         private final HeartbeatResponder heartbeats;
         private final SecureRandom random = new SecureRandom();
 
+        /** @param nodes by memberId */
+        Surroundings(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) {
+            this.nodes = nodes;
+            this.heartbeats = heartbeats;
+        }
+
         Surroundings(ServerOptions.Target target, HeartbeatResponder heartbeats) {
+            this(_ -> nodes(target), heartbeats);
             if (target.connector().authorization().isPresent()) {
                 throw new CliFailure(
                         ExitCode.USAGE, "--token-file: the agents of this test need --certificate instead");
             }
-            this.target = target;
-            this.heartbeats = heartbeats;
         }
 
         private void line(String line) {
@@ -73,7 +79,7 @@ final class BenchAgent implements Crowd.Member {
         }
 
         /** Each agent has its own, because agents don't share TLS sessions. */
-        private NodeList nodes() {
+        private static NodeList nodes(ServerOptions.Target target) {
             Connector connector = target.connector();
             List<ServerUrl> urls = target.servers().stream()
                     .flatMap(server -> ServerUrls.parseEach(server.toString(), false).stream())
@@ -95,7 +101,7 @@ final class BenchAgent implements Crowd.Member {
     /** Begins to join. */
     BenchAgent(Surroundings around, BenchGroup group, String memberId) {
         this.around = around;
-        NodeList nodes = around.nodes();
+        NodeList nodes = around.nodes.apply(memberId);
         board = new StatusBoard(
                 new BenchSettings(group.name(), memberId, nodes.size()),
                 new AgentParts(Machine.UNKNOWN, around.random),
@@ -143,7 +149,11 @@ final class BenchAgent implements Crowd.Member {
 
     @Override
     public void leave() throws InterruptedException {
-        board.tell(agent -> agent.life().stop(LIMIT));
+        leave(LIMIT);
+    }
+
+    void leave(Duration timeout) throws InterruptedException {
+        board.tell(agent -> agent.life().stop(timeout));
         boolean _ = thread.join(LIMIT);
         around.heartbeats.remove(memberHash);
     }

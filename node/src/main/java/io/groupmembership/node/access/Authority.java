@@ -35,6 +35,11 @@ public interface Authority {
         return false;
     }
 
+    /** Whether it has so many open questions that joins must wait, to leave room for the requests of members. */
+    default boolean isBusy() {
+        return false;
+    }
+
     /** Reloads the authority's files; blocks. Unreadable files change nothing. */
     void refresh();
 }

@@ -86,8 +86,17 @@ public final class MonitorAssignments implements StateListener {
 
     private void watch(GroupKey group, Member member, GroupPolicy policy) {
         // the view after the whole entry: it only tells the agent that there is news
-        long view = replica.read(state -> state.viewNumber(group));
-        detector.monitor(MonitoredMember.by(slot, group, member, policy, view));
+        detector.monitor(replica.read(state -> MonitoredMember.by(slot, group, member, policy, state.viewNumber(group))
+                .withWork(member.assignmentEpoch() > 1 && hasWork(state, group, member))));
+    }
+
+    private static boolean hasWork(MembershipState state, GroupKey group, Member member) {
+        return state.leader(group)
+                        .filter(one -> one.incarnation() == member.incarnation())
+                        .isPresent()
+                || state.shardsOf(group, member.memberId(), member.incarnation())
+                        .filter(shards -> shards.capacity() > 0)
+                        .isPresent();
     }
 
     @Override

@@ -69,6 +69,11 @@ public class AccessGuard {
             http.next();
             return;
         }
+        if (control.authority().orElseThrow().isBusy()
+                && match.filter(found -> isJoin(attributes(http, found))).isPresent()) {
+            ProblemResponses.send(http, Problems.unavailable("too many tokens are being checked: try again later"));
+            return;
+        }
         CompletableFuture<Verdict> verdict = Credentials.authenticate(
                         http.request(), control.authority().orElseThrow())
                 .thenCompose(who -> verdict(http, who, match, path))
@@ -214,8 +219,7 @@ public class AccessGuard {
 
     private CompletableFuture<Verdict> known(
             RoutingContext http, Caller caller, Operations.Match match, Attributes wanted) {
-        boolean joins = wanted.resource().equals("members") && wanted.verb().equals("create");
-        if (joins
+        if (isJoin(wanted)
                 && caller.pod()
                         .map(pod -> pod.namespace().equals(wanted.namespace()))
                         .orElse(false)) {
@@ -290,6 +294,10 @@ public class AccessGuard {
                     return SelfRule.answer(question.get(), pod, metadata);
                 },
                 readers);
+    }
+
+    private static boolean isJoin(Attributes wanted) {
+        return wanted.resource().equals("members") && wanted.verb().equals("create");
     }
 
     private static Attributes attributes(RoutingContext http, Operations.Match match) {

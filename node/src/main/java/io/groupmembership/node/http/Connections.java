@@ -2,7 +2,10 @@ package io.groupmembership.node.http;
 
 import io.groupmembership.node.OpenFiles;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.tls.NativeTls;
 import io.groupmembership.node.tls.NodeTls;
+import io.groupmembership.protocol.tls.HelloHint;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,8 +16,10 @@ import io.quarkus.vertx.http.HttpServerStart;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.impl.VertxInternal;
+import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Singleton;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +40,7 @@ public final class Connections {
     /** Above the limit for streams, so that a client over that limit gets an answer that says so. */
     private static final int MAX_OF_CLIENTS = 24_000;
 
+    private static final int MAX_AT_GATE = 2_048;
     private static final int MAX_OF_ADMINISTRATORS = 128;
     private static final long BYTES_OF_ADMINISTRATORS = 3L << 20;
 
@@ -46,15 +53,30 @@ public final class Connections {
     private final SlowReaders slowReaders;
     private final NodeTls tls;
     private final int adminPort;
+    private final Optional<NativeTls> nativeTls;
+    private final Optional<HandshakeGate> gate;
     private final Port clients;
     private final Port administrators = new Port(MAX_OF_ADMINISTRATORS, new Quota(BYTES_OF_ADMINISTRATORS));
 
-    Connections(HttpMemory memory, SlowReaders slowReaders, NodeTls tls, NodeIdentity identity) {
+    Connections(HttpMemory memory, SlowReaders slowReaders, NodeTls tls, NodeIdentity identity) throws IOException {
         this.slowReaders = slowReaders;
         this.tls = tls;
         this.adminPort = identity.self().adminPort();
         this.clients =
                 new Port(Math.min(MAX_OF_CLIENTS, OpenFiles.ofThisProcess().ofClients()), memory.connections());
+        this.nativeTls = tls.reloading().flatMap(NativeTls::ifAvailable);
+        this.gate = tls.isOn()
+                ? Optional.of(new HandshakeGate(Math.clamp(clients.most / 8, 1, MAX_AT_GATE)))
+                : Optional.empty();
+    }
+
+    public int waitingHandshakes() {
+        return gate.map(HandshakeGate::waiting).orElse(0);
+    }
+
+    @PreDestroy
+    void close() {
+        gate.ifPresent(HandshakeGate::close);
     }
 
     /** The heap that the connection of this request needs. */
@@ -106,19 +128,42 @@ public final class Connections {
         @Override
         public void channelRead(ChannelHandlerContext listener, Object accepted) {
             Channel channel = (Channel) accepted;
-            Optional<Connection> connection = admit(port, channel);
+            if (gate.isPresent() && port.equals(clients)) {
+                gate.get().hold(channel, hello -> accept(listener, channel, hello));
+            } else {
+                var _ = accept(listener, channel, new byte[0]);
+            }
+        }
+
+        /** @param hello what the gate has read */
+        private CompletableFuture<?> accept(ChannelHandlerContext listener, Channel channel, byte[] hello) {
+            Optional<Connection> connection = listener.channel().isOpen() ? admit(port, channel) : Optional.empty();
             if (connection.isEmpty()) {
                 channel.unsafe().closeForcibly();
-                return;
+                return CompletableFuture.completedFuture(null);
             }
+            CompletableFuture<?> begun = new CompletableFuture<>();
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(ChannelHandlerContext context) {
+                    if (HelloHint.NO_CERTIFICATE.isIn(hello)) {
+                        nativeTls.ifPresent(faster -> faster.takeOver(channel));
+                    }
                     connection.get().install(slowReaders);
-                    context.fireChannelActive().pipeline().remove(this);
+                    context.fireChannelActive();
+                    if (hello.length > 0) {
+                        context.fireChannelRead(Unpooled.wrappedBuffer(hello)).fireChannelReadComplete();
+                    }
+                    context.pipeline().remove(this);
+                }
+
+                @Override
+                public void handlerRemoved(ChannelHandlerContext context) {
+                    begun.complete(null);
                 }
             });
             listener.fireChannelRead(channel);
+            return begun;
         }
     }
 

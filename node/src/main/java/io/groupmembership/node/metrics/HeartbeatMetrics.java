@@ -31,6 +31,16 @@ class HeartbeatMetrics implements MeterBinder {
         counter(registry, "gm.heartbeat.confirmations", "Acks that were confirmed", MonitorStats::confirmations);
         counter(registry, "gm.heartbeat.probes", "Pings sent on behalf of other nodes", MonitorStats::probesSent);
         counter(registry, "gm.heartbeat.late", "Pings excused because this node was late", MonitorStats::lateTicks);
+        counter(
+                registry,
+                "gm.leases.lapsed",
+                "Leases that expired because this node did not renew them",
+                MonitorStats::lapsedLeases);
+        gauge(
+                registry,
+                "gm.node.lease.held",
+                "1 if this node may renew the leases of its members",
+                stats -> stats.holdsLease() ? 1 : 0);
         gauge(registry, "gm.heartbeat.tcp.members", "Agents whose heartbeats use TCP", MonitorStats::carriedByTcp);
         gauge(registry, "gm.heartbeat.tcp.connections", "Connections for heartbeats", MonitorStats::openLines);
         Gauge.builder("gm.heartbeat.lag", node, from -> read(from, MonitorStats::maxLoopLagMillis) / 1_000)

@@ -1,5 +1,6 @@
 package io.groupmembership.node.metrics;
 
+import io.groupmembership.node.http.Connections;
 import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.http.Quota;
 import io.micrometer.core.instrument.Gauge;
@@ -7,17 +8,22 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.inject.Singleton;
 
-/** How much of its memory for clients the node uses. */
+/** How much of its memory for clients the node uses, and how many of them wait. */
 @Singleton
 class HttpMetrics implements MeterBinder {
     private final HttpMemory memory;
+    private final Connections connections;
 
-    HttpMetrics(HttpMemory memory) {
+    HttpMetrics(HttpMemory memory, Connections connections) {
+        this.connections = connections;
         this.memory = memory;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        Gauge.builder("gm.tls.handshakes.waiting", connections, Connections::waitingHandshakes)
+                .description("New connections that wait because the node is busy")
+                .register(registry);
         memory.byName().forEach((use, quota) -> {
             Gauge.builder("gm.http.memory.used", quota, Quota::used)
                     .description("Memory that clients use")

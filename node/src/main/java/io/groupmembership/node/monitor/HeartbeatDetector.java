@@ -53,7 +53,10 @@ public final class HeartbeatDetector implements FailureDetector {
     private static final int OPEN_CONNECTIONS = 1_024;
     private static final int OPEN_LINES = 16_384;
     private static final int CHANGES_PER_PASS = 4_096;
-    private static final int TURNS_PER_PASS = 1_024;
+
+    /** The acks of one pass must fit into the buffer of the socket, for which many systems grant only 208 KiB. */
+    private static final int TURNS_PER_PASS = 128;
+
     private static final int DATAGRAMS_PER_PASS = 16_384;
     private static final int ASKED_PER_PASS = 1_024;
     private static final int MAX_ASKED = 65_536;
@@ -460,6 +463,7 @@ public final class HeartbeatDetector implements FailureDetector {
                 connections.open(),
                 connections.waiting(),
                 hosts.failures(),
+                heartbeats.monitor().isLeaseHeld(clock.getAsLong()),
                 running);
     }
 }

@@ -115,6 +115,9 @@ final class Heartbeats implements MonitorActions {
             meter.lateTicks++;
         }
         monitor.turn(member, nowNanos, unread);
+        if (member instanceof LeasedMember leased) {
+            leased.noteLapse(nowNanos);
+        }
         return member.dueNanos();
     }
 

@@ -30,6 +30,9 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     private final TcpConnection line;
     private long newKeyNanos;
 
+    /** The end of the last confirmed lease, until that has passed. */
+    private long confirmedUntilNanos = Long.MAX_VALUE;
+
     LeasedMember(
             MonitoredMember member,
             GrantedLease lease,
@@ -55,6 +58,14 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     @Override
     void close() {
         line.close();
+    }
+
+    /** Counts a lease that has expired through this node's fault. One of three seats can't cause that alone. */
+    void noteLapse(long nowNanos) {
+        if (nowNanos >= confirmedUntilNanos) {
+            confirmedUntilNanos = Long.MAX_VALUE;
+            wire.meter().lapsedLeases += missed() == 0 && !isRevoked() && !isOneOfThree() ? 1 : 0;
+        }
     }
 
     // ---- outgoing
@@ -193,6 +204,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         if (key == null) {
             return false;
         }
+        noteLapse(wire.nowNanos());
         boolean byTcpBefore = isCarriedByTcp();
         long sentNanos = ack.memberSentNanos();
         heartbeats.monitor().heard(this, ack.availability(), ack.epoch(), ack.sequence(), wire.nowNanos());
@@ -208,6 +220,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         path.acked(by);
         heartbeats.carried(byTcpBefore, isCarriedByTcp());
         if (leaseNanos > 0) {
+            confirmedUntilNanos = wire.nowNanos() + leaseNanos;
             confirm(key, by, sentNanos, leaseNanos);
         }
         if (by == DatagramPath.UDP) {

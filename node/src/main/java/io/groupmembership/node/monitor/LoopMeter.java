@@ -21,6 +21,7 @@ final class LoopMeter {
     long confirmations;
     long probesSent;
     long lateTicks;
+    long lapsedLeases;
     long unsent;
     long sendFailures;
     long loopFailures;
@@ -75,6 +76,7 @@ final class LoopMeter {
             int openConnections,
             int waitingConnections,
             long lookupFailures,
+            boolean holdsLease,
             boolean runs) {
         return new MonitorStats(
                 monitored,
@@ -97,6 +99,8 @@ final class LoopMeter {
                 lookupFailures,
                 loopFailures,
                 maxLagMillis(),
+                lapsedLeases,
+                holdsLease,
                 runs);
     }
 }

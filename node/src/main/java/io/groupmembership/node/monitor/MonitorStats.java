@@ -23,6 +23,8 @@ package io.groupmembership.node.monitor;
  * @param lookupFailures host names that could not be resolved
  * @param loopFailures passes of the loop, or calls of the listener, that failed with an exception
  * @param maxLoopLagMillis the longest delay of a ping in the last 5 to 10 seconds
+ * @param lapsedLeases leases that expired although their members had missed no heartbeat
+ * @param holdsLease whether this node may renew leases
  * @param running false once the loop has ended
  */
 public record MonitorStats(
@@ -46,4 +48,6 @@ public record MonitorStats(
         long lookupFailures,
         long loopFailures,
         long maxLoopLagMillis,
+        long lapsedLeases,
+        boolean holdsLease,
         boolean running) {}

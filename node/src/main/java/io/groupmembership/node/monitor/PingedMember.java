@@ -25,6 +25,11 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         boolean isUrgent() {
             return isOneOfThree();
         }
+
+        @Override
+        boolean hasWork() {
+            return member().hasWork();
+        }
     };
 
     PingedMember(

@@ -9,6 +9,7 @@ import java.util.TreeSet;
  *
  * <p>They are sorted, not kept in a wheel of arrays: all members that a node takes over are due at once, and each slot
  * of such a wheel would grow to hold them. Urgent timers run first, so that such a burst does not delay them.
+ * Those of members with work come next, because a late lease stops that work.
  */
 final class Timers {
     /** Pings of one tick are sent together, so members wake the loop at most 120 times a second. */
@@ -21,6 +22,7 @@ final class Timers {
             Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence);
 
     private final NavigableSet<Timed> urgent = new TreeSet<>(BY_DEADLINE);
+    private final NavigableSet<Timed> working = new TreeSet<>(BY_DEADLINE);
     private final NavigableSet<Timed> others = new TreeSet<>(BY_DEADLINE);
     private long lastSequence;
 
@@ -30,12 +32,12 @@ final class Timers {
 
     /** Whether there are so few timers that the loop can sleep until the next one. */
     boolean areFew() {
-        return urgent.size() + others.size() <= FEW;
+        return urgent.size() + working.size() + others.size() <= FEW;
     }
 
     /** When the next timer is due, in nanoseconds of the clock; {@link Timed#NEVER} if there is none. */
     long nextNanos() {
-        return Math.min(nextNanos(urgent), nextNanos(others));
+        return Math.min(nextNanos(urgent), Math.min(nextNanos(working), nextNanos(others)));
     }
 
     private static long nextNanos(NavigableSet<Timed> waiting) {
@@ -43,7 +45,7 @@ final class Timers {
     }
 
     private NavigableSet<Timed> queueOf(Timed timed) {
-        return timed.isUrgent() ? urgent : others;
+        return timed.isUrgent() ? urgent : timed.hasWork() ? working : others;
     }
 
     /** Sets the next time, replacing any previous one. */
@@ -69,7 +71,8 @@ final class Timers {
      */
     boolean takeTurns(int most, long nowNanos) {
         for (int done = 0; done < most && nextNanos() <= nowNanos; done++) {
-            run((nextNanos(urgent) <= nowNanos ? urgent : others).removeFirst(), nowNanos);
+            NavigableSet<Timed> rest = nextNanos(working) <= nowNanos ? working : others;
+            run((nextNanos(urgent) <= nowNanos ? urgent : rest).removeFirst(), nowNanos);
         }
         return nextNanos() <= nowNanos;
     }
@@ -99,6 +102,11 @@ final class Timers {
 
         /** Always the same for one object. */
         boolean isUrgent() {
+            return false;
+        }
+
+        /** Always the same for one object. */
+        boolean hasWork() {
             return false;
         }
 

@@ -23,7 +23,7 @@ public class Successors implements Succession.Log, AutoCloseable {
 
     private static final int MAX_WAITING = 4_096;
 
-    /** A handover goes ahead after this time, whoever is next. Two rounds of probes and a commit take less. */
+    /** After this time, a handover goes ahead unchecked. Two rounds of probes and a commit take less. */
     private static final long HANDOVER_TIMEOUT_MILLIS = 8_000;
 
     private final Replica replica;
@@ -47,20 +47,21 @@ public class Successors implements Succession.Log, AutoCloseable {
      *
      * @param isByKey whether only its heartbeat key has authorized the request, because the authority is unreachable
      */
-    public CompletableFuture<Boolean> beforeHandover(GroupKey group, long incarnation, boolean isByKey) {
+    public CompletableFuture<Void> beforeHandover(GroupKey group, long incarnation, boolean isByKey) {
         Function<MembershipState, Boolean> mustWait = state -> Succession.precedesHandover(state, group, incarnation);
-        if (!replica.readAtOnce(mustWait).orElse(true)) {
-            return CompletableFuture.completedFuture(true);
-        }
-        CompletableFuture<Boolean> ready = new CompletableFuture<>();
-        thread.execute(() -> {
-            if (read(mustWait)) {
-                succession.beforeHandover(group, !isByKey, () -> ready.complete(true));
+        CompletableFuture<Boolean> leads = replica.readAtOnce(mustWait)
+                .map(CompletableFuture::completedFuture)
+                // not on this class's thread: the goodbyes of a roll-out would fill its queue
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> read(mustWait), Thread::startVirtualThread));
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        var _ = leads.thenAccept(waits -> {
+            if (waits) {
+                run(rules -> rules.beforeHandover(group, !isByKey, () -> ready.complete(null)));
             } else {
-                ready.complete(true);
+                ready.complete(null);
             }
         });
-        return ready.completeOnTimeout(false, HANDOVER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return ready.completeOnTimeout(null, HANDOVER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     public void run(Consumer<Succession> task) {

@@ -6,6 +6,8 @@ import io.groupmembership.node.raft.replica.UnavailableException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -14,6 +16,8 @@ import org.apache.ratis.server.RaftServer;
 record DivisionPeers(RaftServer.Division division, PeerQuestions questions) implements ReadRounds.Peers {
     /** A read that waits longer is quicker through the log. */
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(200);
+
+    private static final Duration ELECTION_ANSWER_LIMIT = Duration.ofSeconds(1);
 
     @Override
     public String self() {
@@ -32,10 +36,32 @@ record DivisionPeers(RaftServer.Division division, PeerQuestions questions) impl
 
     @Override
     public CompletableFuture<LogPosition> ask(String peerId) {
+        return ask(peerId, ANSWER_LIMIT);
+    }
+
+    /** Whether a majority of the voters, with this node, know no leader. */
+    CompletableFuture<Boolean> areElecting() {
+        LogPosition own = position();
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        AtomicInteger electing = new AtomicInteger(1);
+        for (String voter : own.voters()) {
+            if (own.isElecting() && own.voters().contains(self()) && !voter.equals(self())) {
+                var _ = ask(voter, ELECTION_ANSWER_LIMIT).thenAccept(other -> {
+                    if (other.isElecting()
+                            && electing.incrementAndGet() > own.voters().size() / 2) {
+                        result.complete(true);
+                    }
+                });
+            }
+        }
+        return result.completeOnTimeout(false, ELECTION_ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<LogPosition> ask(String peerId, Duration limit) {
         RaftPeer peer = division.getRaftConf().getPeer(RaftPeerId.valueOf(peerId));
         if (peer == null) {
             return CompletableFuture.failedFuture(new UnavailableException(peerId + " is not a peer now", false));
         }
-        return questions.ask(peer, ANSWER_LIMIT);
+        return questions.ask(peer, limit);
     }
 }

@@ -158,7 +158,8 @@ public final class DivisionStatus {
                 term,
                 leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING,
                 MembershipStateMachine.formatSupportOf(division),
-                Optional.of(MembershipStateMachine.capacityOf(division)));
+                Optional.of(MembershipStateMachine.capacityOf(division)),
+                info.getLeaderId() == null);
     }
 
     /**

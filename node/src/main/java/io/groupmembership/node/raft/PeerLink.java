@@ -83,14 +83,15 @@ final class PeerLink {
                     if (peer.equals(division.getId())) {
                         toSelf.accept(message);
                     } else {
-                        send(peer, bytes);
+                        // a report renews this node's lease, so other messages must not crowd it out
+                        send(peer, bytes, message instanceof PeerMessage.Report ? 2 * UNDER_WAY : UNDER_WAY);
                     }
                 });
     }
 
-    private void send(RaftPeerId peer, Message message) {
+    private void send(RaftPeerId peer, Message message, int room) {
         AtomicInteger count = underWay.computeIfAbsent(peer, it -> new AtomicInteger());
-        if (count.incrementAndGet() > UNDER_WAY) {
+        if (count.incrementAndGet() > room) {
             count.decrementAndGet();
             return;
         }
@@ -111,7 +112,7 @@ final class PeerLink {
         } catch (RuntimeException e) {
             sent = CompletableFuture.failedFuture(e);
         }
-        var _ = sent.thenRun(() -> reconnection.answered(peer));
+        var _ = sent.thenRun(() -> reconnection.messageAnswered(peer, sentNanos));
         var _ = sent.copy().orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((reply, failure) -> {
             count.decrementAndGet();
             if (failure != null) {

@@ -619,6 +619,12 @@ public final class RaftNode implements Replica {
     }
 
     @Override
+    public CompletableFuture<Boolean> isElecting() {
+        Running now = running;
+        return now == null ? notStarted() : new DivisionPeers(now.division, now.questions).areElecting();
+    }
+
+    @Override
     public Optional<String> lostVolume() {
         return loss.map(Loss::reason);
     }

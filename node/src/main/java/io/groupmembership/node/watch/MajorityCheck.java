@@ -100,6 +100,11 @@ class MajorityCheck implements StateListener {
     }
 
     private void askForBarrier() {
+        var _ = replica.isElecting().thenAccept(isElecting -> {
+            if (isElecting) {
+                contact.majorityIsElecting();
+            }
+        });
         if (barrier.isDone()) {
             barrier = replica.barrier().thenRun(contact::barrierPassed);
         }

@@ -10,6 +10,9 @@ import java.time.Duration;
  * asks for a barrier: ticks also stop while the leader takes a snapshot. After the whole limit, contact is lost until
  * the next proof. The leader that Raft reports proves nothing: a follower may hear it and still apply nothing.
  *
+ * <p>A majority that answers and has no leader proves contact too. The election is slow then, and clients would gain
+ * nothing at another node.
+ *
  * <p>Time is counted in checks, so a process that was paused has the rest of the limit to catch up. Thread-safe.
  */
 final class MajorityContact {
@@ -52,6 +55,13 @@ final class MajorityContact {
 
     synchronized void barrierPassed() {
         checksWithoutProof = 0;
+    }
+
+    /** This keeps the contact, but does not restore it: a new stream could not begin yet. */
+    synchronized void majorityIsElecting() {
+        if (!isLost()) {
+            checksWithoutProof = 0;
+        }
     }
 
     /** Until its snapshot is written, this node applies nothing, and so passes no barrier either. */

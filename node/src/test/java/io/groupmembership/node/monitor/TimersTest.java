@@ -64,6 +64,27 @@ class TimersTest {
     }
 
     @Test
+    void afterATakeoverMembersWithWorkComeFirst() {
+        once("idle", SECOND);
+        timers.set(
+                new Timed() {
+                    @Override
+                    boolean hasWork() {
+                        return true;
+                    }
+
+                    @Override
+                    long take(long nowNanos) {
+                        ran.add("leader");
+                        return NEVER;
+                    }
+                },
+                2 * SECOND);
+        timers.takeTurns(2, 2 * SECOND);
+        assertThat(ran).containsExactly("leader", "idle");
+    }
+
+    @Test
     void aTimerCanBeMovedOrCancelled() {
         timers.set(once("moved", SECOND), 2 * SECOND);
         Timed cancelled = once("cancelled", SECOND);

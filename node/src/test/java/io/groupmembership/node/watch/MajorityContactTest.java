@@ -51,6 +51,17 @@ class MajorityContactTest {
     }
 
     @Test
+    void anElectionKeepsTheContactButDoesNotRestoreIt() {
+        for (int round = 0; round < 5; round++) {
+            assertThat(checksFor(2, contact)).doesNotContain(END_STREAMS);
+            contact.majorityIsElecting();
+        }
+        assertThat(checksFor(4, contact)).containsOnlyOnce(END_STREAMS);
+        contact.majorityIsElecting();
+        assertThat(contact.isLost()).isTrue();
+    }
+
+    @Test
     void contactReturnsWithTheNextEntryAndCanBeLostAgain() {
         checksFor(10, contact);
 

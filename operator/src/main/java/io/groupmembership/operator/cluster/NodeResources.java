@@ -16,8 +16,6 @@ import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
-import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -330,6 +328,7 @@ final class NodeResources {
     private PodTemplateSpec template(boolean spreadRelaxed) {
         GroupMembershipClusterSpec spec = cluster.getSpec();
         Scheduling scheduling = spec.schedulingOrDefault();
+        NodeProbes probes = new NodeProbes(image, spec.env(), security.scheme());
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
                 .withLabels(withOwn(spec.podLabels()))
@@ -379,11 +378,12 @@ final class NodeResources {
                 .endEnv()
                 .addToEnv(HeartbeatSecret.setting())
                 .addAllToEnv(security.settings())
+                .addAllToEnv(probes.settings())
                 .addAllToEnv(spec.env())
                 .withResources(spec.resourcesOrDefault())
-                .withStartupProbe(probe("/q/health/live", 1, 300))
-                .withLivenessProbe(probe("/q/health/live", 10, 6))
-                .withReadinessProbe(probe("/q/health/ready", 2, 2))
+                .withStartupProbe(probes.of("/q/health/live", 1, 300))
+                .withLivenessProbe(probes.of("/q/health/live", 10, 6))
+                .withReadinessProbe(probes.of("/q/health/ready", 2, 2))
                 .withNewSecurityContext()
                 .withAllowPrivilegeEscalation(false)
                 .withReadOnlyRootFilesystem(true)
@@ -462,19 +462,6 @@ final class NodeResources {
                 .withName(name)
                 .withContainerPort(port)
                 .withProtocol(protocol)
-                .build();
-    }
-
-    private Probe probe(String path, int periodSeconds, int failures) {
-        return new ProbeBuilder()
-                .withNewHttpGet()
-                .withPath(path)
-                .withPort(new IntOrString("http"))
-                .withScheme(security.scheme())
-                .endHttpGet()
-                .withPeriodSeconds(periodSeconds)
-                .withTimeoutSeconds(5)
-                .withFailureThreshold(failures)
                 .build();
     }
 

@@ -7,11 +7,16 @@ import java.io.InputStream;
 /** A body of known length. It is an error if the connection ends earlier. */
 final class FixedBody extends InputStream {
     private final InputStream in;
-    private long remainingBytes;
+    private volatile long remainingBytes;
 
     FixedBody(InputStream in, long bytes) {
         this.in = in;
         this.remainingBytes = bytes;
+    }
+
+    /** Whether the whole body has been read. */
+    boolean isRead() {
+        return remainingBytes == 0;
     }
 
     @Override
@@ -29,7 +34,8 @@ final class FixedBody extends InputStream {
         if (count < 0) {
             throw new EOFException("the connection closed within the body");
         }
-        remainingBytes -= count;
+        long left = remainingBytes - count;
+        remainingBytes = left;
         return count;
     }
 }

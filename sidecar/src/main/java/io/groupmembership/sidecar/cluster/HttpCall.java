@@ -25,12 +25,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 exchange on its own connection (RFC 9112), with a time limit for the whole exchange, whatever the server
+ * One HTTP/1.1 exchange (RFC 9112), with a time limit for the whole exchange, whatever the server
  * does.
  *
  * <p>Java's own clients are unsuitable: HttpURLConnection only limits single reads, may repeat a POST by itself, and
@@ -53,6 +54,12 @@ public final class HttpCall implements Closeable {
     private final UnaryOperator<NodeRequest> prover;
     private LimitedSocket socket = new LimitedSocket();
     private boolean closed;
+    private Optional<SpareConnection> spare = Optional.empty();
+
+    /** Present if the connection can serve another request once the body has been read. */
+    private Optional<SpareConnection.Open> reusable = Optional.empty();
+
+    private volatile boolean wasConnected;
     private final Map<String, String> headers = new HashMap<>();
     private int status;
     private InputStream body = InputStream.nullInputStream();
@@ -86,13 +93,19 @@ public final class HttpCall implements Closeable {
         this.lookup = lookup;
     }
 
+    /** Only for a request that may arrive twice: it is sent again if the server has closed the spare connection. */
+    HttpCall reusing(SpareConnection connection) {
+        spare = Optional.of(connection);
+        return this;
+    }
+
     public ServerUrl node() {
         return node;
     }
 
     /** Whether the node may have received a part of this request. */
     public boolean wasConnected() {
-        return current().isConnected();
+        return wasConnected;
     }
 
     private synchronized LimitedSocket current() {
@@ -116,9 +129,27 @@ public final class HttpCall implements Closeable {
     public void send(NodeRequest request, byte[] value, Duration connectLimit, Duration limit) throws IOException {
         long endNanos = System.nanoTime() + limit.toNanos();
         byte[] bytes = requestBytes(prover.apply(request));
+        Optional<SpareConnection.Open> kept = spare.flatMap(one -> one.take(node));
+        if (kept.isPresent()) {
+            use(kept.get().socket()).limitUntil(endNanos);
+            wasConnected = true;
+            try {
+                exchange(kept.get(), bytes, value);
+                return;
+            } catch (IOException e) {
+                if (endNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1)) {
+                    throw e;
+                }
+            }
+        }
         LimitedSocket connection = connect(connectLimit, endNanos);
+        wasConnected = true;
         connection.setTcpNoDelay(true);
-        Socket secured = transport.secured(connection, node.place());
+        exchange(new SpareConnection.Open(node, connection, transport.secured(connection, node.place())), bytes, value);
+    }
+
+    private void exchange(SpareConnection.Open connection, byte[] bytes, byte[] value) throws IOException {
+        Socket secured = connection.secured();
         // a request is smaller than the socket's send buffer, so writing it does not block
         secured.getOutputStream().write(bytes);
         secured.getOutputStream().write(value);
@@ -131,6 +162,11 @@ public final class HttpCall implements Closeable {
             throw transport.explained(e);
         }
         body = bodyOf(in);
+        // after a refusal, a load balancer should choose a node again
+        boolean staysOpen = status < 300 && !"close".equalsIgnoreCase(headers.get("connection"));
+        synchronized (this) {
+            reusable = spare.filter(_ -> staysOpen).map(_ -> connection);
+        }
     }
 
     /** Tries all addresses, because a node may listen on only some of them. The order is random, to share the load. */
@@ -140,7 +176,7 @@ public final class HttpCall implements Closeable {
         Collections.shuffle(addresses, ThreadLocalRandom.current());
         IOException failure = new UnknownHostException(node.place().host());
         for (InetAddress address : addresses) {
-            LimitedSocket next = nextSocket();
+            LimitedSocket next = use(new LimitedSocket());
             next.limitUntil(endNanos);
             int connectMillis = (int) Math.min(connectLimit.toMillis(), Math.max(1, next.remainingMillis()));
             try {
@@ -154,12 +190,13 @@ public final class HttpCall implements Closeable {
     }
 
     /** Replaces the socket, because one that failed to connect can't be used again. */
-    private synchronized LimitedSocket nextSocket() throws IOException {
+    private synchronized LimitedSocket use(LimitedSocket next) throws IOException {
         if (closed) {
+            next.close();
             throw new SocketException("closed");
         }
         socket.close();
-        socket = new LimitedSocket();
+        socket = next;
         return socket;
     }
 
@@ -173,7 +210,9 @@ public final class HttpCall implements Closeable {
         if (request.headers().stream().noneMatch(header -> header.startsWith("Host: "))) {
             head.append("Host: ").append(node.place()).append("\r\n");
         }
-        head.append("Connection: close\r\n");
+        if (spare.isEmpty()) {
+            head.append("Connection: close\r\n");
+        }
         transport.authorization().ifPresent(header -> head.append(header).append("\r\n"));
         for (String header : request.headers()) {
             head.append(header).append("\r\n");
@@ -216,7 +255,7 @@ public final class HttpCall implements Closeable {
 
     private InputStream bodyOf(InputStream in) throws IOException {
         if (status == 204 || status == 304) {
-            return InputStream.nullInputStream();
+            return new FixedBody(in, 0);
         }
         String encoding = headers.get("transfer-encoding");
         if (encoding != null) {
@@ -324,8 +363,15 @@ public final class HttpCall implements Closeable {
     /** Can be called from any thread, even while another one reads. Skips TLS's closing message, which could block. */
     @Override
     public synchronized void close() throws IOException {
+        if (closed) {
+            return;
+        }
         closed = true;
-        socket.close();
+        if (reusable.isPresent() && body instanceof FixedBody fixed && fixed.isRead()) {
+            spare.orElseThrow().keep(reusable.get());
+        } else {
+            socket.close();
+        }
     }
 
     /** Ends the call of another thread, if there is one. */

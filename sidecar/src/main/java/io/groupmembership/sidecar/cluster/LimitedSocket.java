@@ -23,6 +23,7 @@ final class LimitedSocket extends Socket {
     /** @param endNanos as measured by {@link System#nanoTime} */
     void limitUntil(long endNanos) {
         deadlineNanos = endNanos;
+        eachReadMillis = 0;
     }
 
     /** From now on, limits each read instead of all reads together. */

@@ -3,8 +3,11 @@ package io.groupmembership.sidecar.cluster;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.tls.HelloHint;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -16,7 +19,9 @@ public final class NodeList {
     private final List<ServerUrl> nodes;
     private final NodeTransport transport;
     private final RandomGenerator random;
+    private final SpareConnection spare = new SpareConnection();
     private int current;
+    private volatile Supplier<Optional<HelloHint>> hint = Optional::empty;
     private volatile UnaryOperator<NodeRequest> prover = UnaryOperator.identity();
 
     /** For nodes that use plain text. */
@@ -37,6 +42,26 @@ public final class NodeList {
         return new HttpCall(node, transport, InetAddress::getAllByName, prover);
     }
 
+    /** Creates a call that shares a connection with those before and after it. Its request may arrive twice. */
+    public HttpCall repeatableCall(ServerUrl node) {
+        return new HttpCall(node, hint.get().map(transport::with).orElse(transport), InetAddress::getAllByName, prover)
+                .reusing(spare);
+    }
+
+    /** Sets what tells a busy node whether a {@link #repeatableCall} can wait. */
+    public void hintWith(Supplier<Optional<HelloHint>> newHint) {
+        hint = newHint;
+    }
+
+    public boolean usesTls() {
+        return transport.usesTls();
+    }
+
+    /** Closes the connection that waits for the next call. */
+    public void disconnect() {
+        spare.close();
+    }
+
     /** Sets what adds the member's proof to the requests of later calls. */
     public void proveWith(UnaryOperator<NodeRequest> newProver) {
         prover = newProver;
@@ -52,6 +77,8 @@ public final class NodeList {
 
     /** Switches to another node, unless another thread has already done so. */
     public synchronized void failed(ServerUrl node) {
+        // behind a load balancer, it may lead to the same node
+        disconnect();
         if (nodes.size() > 1 && nodes.get(current).equals(node)) {
             current = (current + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
         }

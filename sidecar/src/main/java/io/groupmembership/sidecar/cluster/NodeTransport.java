@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.cluster;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.SavedText;
 import io.groupmembership.protocol.tls.HandshakeFailure;
+import io.groupmembership.protocol.tls.HelloHint;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.TlsException;
@@ -13,8 +14,10 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -34,10 +37,11 @@ public final class NodeTransport {
     private final Optional<Path> tokenFile;
     private final boolean isToNodes;
     private final Optional<String> serverName;
+    private final List<HelloHint> hints;
 
     private NodeTransport(
             Optional<SSLContext> context, Optional<Path> authorities, Optional<Path> tokenFile, boolean isToNodes) {
-        this(context, authorities, tokenFile, isToNodes, Optional.empty());
+        this(context, authorities, tokenFile, isToNodes, Optional.empty(), List.of());
     }
 
     private NodeTransport(
@@ -45,7 +49,9 @@ public final class NodeTransport {
             Optional<Path> authorities,
             Optional<Path> tokenFile,
             boolean isToNodes,
-            Optional<String> serverName) {
+            Optional<String> serverName,
+            List<HelloHint> hints) {
+        this.hints = hints;
         this.serverName = serverName;
         this.isToNodes = isToNodes;
         this.context = context;
@@ -65,7 +71,9 @@ public final class NodeTransport {
             return new NodeTransport(Optional.empty(), Optional.empty(), tokenFile, true);
         }
         SSLContext context = ReloadingTls.of(files.get(), onFailure).sslContext();
-        return new NodeTransport(Optional.of(context), Optional.of(files.get().ca()), tokenFile, true);
+        NodeTransport transport =
+                new NodeTransport(Optional.of(context), Optional.of(files.get().ca()), tokenFile, true);
+        return files.get().certificate().isEmpty() ? transport.with(HelloHint.NO_CERTIFICATE) : transport;
     }
 
     /**
@@ -98,7 +106,21 @@ public final class NodeTransport {
 
     /** @param name the name that certificates must have; if empty, the host of the node's URL */
     public NodeTransport withServerName(Optional<String> name) {
-        return new NodeTransport(context, authorities, tokenFile, isToNodes, name);
+        return new NodeTransport(context, authorities, tokenFile, isToNodes, name, hints);
+    }
+
+    NodeTransport with(HelloHint hint) {
+        return new NodeTransport(
+                context,
+                authorities,
+                tokenFile,
+                isToNodes,
+                serverName,
+                Stream.concat(hints.stream(), Stream.of(hint)).toList());
+    }
+
+    boolean usesTls() {
+        return context.isPresent();
     }
 
     /** Returns the connection for writing requests, after the TLS handshake. */
@@ -112,6 +134,11 @@ public final class NodeTransport {
         SSLParameters parameters =
                 isToNodes ? ReloadingTls.limited(socket.getSSLParameters()) : socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        if (!hints.isEmpty()) {
+            parameters.setApplicationProtocols(
+                    Stream.concat(Stream.of("http/1.1"), hints.stream().map(HelloHint::protocol))
+                            .toArray(String[]::new));
+        }
         socket.setSSLParameters(parameters);
         try {
             socket.startHandshake();

@@ -23,6 +23,7 @@ public final class OwnStateJson {
         boolean boundToRun = false;
         boolean outlasts = false;
         boolean revoked = false;
+        boolean idle = false;
         Boolean wasDrained = null;
         ShardList shards = null;
         try (JsonParser json = ClusterJson.parser(data)) {
@@ -40,6 +41,7 @@ public final class OwnStateJson {
                     case "boundToRun" -> boundToRun = json.getBooleanValue();
                     case "outlasts" -> outlasts = json.getBooleanValue();
                     case "revoked" -> revoked = json.getBooleanValue();
+                    case "idle" -> idle = json.getBooleanValue();
                     case "wasDrained" -> wasDrained = json.getBooleanValue();
                     case "shards" -> shards = ShardJson.list(json);
                     default -> json.skipChildren();
@@ -60,6 +62,7 @@ public final class OwnStateJson {
                 outlasts,
                 revoked,
                 wasDrained,
-                shards);
+                shards,
+                idle);
     }
 }

@@ -19,6 +19,8 @@ final class LeadCalls {
     /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
+    private static final int ANSWER_BYTES = 64 * 1024;
+
     private final NodeList nodes;
     private final GroupPath path;
     private final StatusBoard board;
@@ -87,11 +89,12 @@ final class LeadCalls {
     }
 
     private int status(ServerUrl node, NodeRequest request) throws IOException {
-        try (HttpCall call = nodes.call(node)) {
+        try (HttpCall call = nodes.repeatableCall(node)) {
             call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
             if (call.status() >= 500) {
                 throw new IOException(call.problem().detail());
             }
+            call.bodyOfAtMost(ANSWER_BYTES);
             return call.status();
         }
     }

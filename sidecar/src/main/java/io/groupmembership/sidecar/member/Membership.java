@@ -69,7 +69,9 @@ public final class Membership implements Life.Links {
     /** Runs until the member's life has ended. */
     public Errand.End live() throws InterruptedException {
         try (Worker _ = new Worker("lead", new LeadCalls(nodes, path, board)::sendNext);
-                ShardCalls _ = new ShardCalls(nodes, path, board)) {
+                ShardCalls _ = new ShardCalls(nodes, path, board);
+                Worker _ = nodes.usesTls() ? new Worker("spare", new LeaderConnection(nodes, board)::refresh) : null) {
+            nodes.hintWith(() -> board.apply(agent -> agent.life().hint()));
             board.tell(agent -> agent.life().begin(this));
             while (true) {
                 switch (board.await(agent -> agent.life().next())) {
@@ -82,6 +84,7 @@ public final class Membership implements Life.Links {
                         board.tell(agent -> agent.life().applicationAsked(whySilent));
                     }
                     case Errand.End end -> {
+                        nodes.disconnect();
                         return end;
                     }
                 }
@@ -100,7 +103,7 @@ public final class Membership implements Life.Links {
 
     /** @param exchange returns whether to try another node next */
     private void call(Predicate<HttpCall> exchange) {
-        HttpCall call = nodes.call(nodes.current());
+        HttpCall call = nodes.repeatableCall(nodes.current());
         try {
             board.tell(agent -> agent.life().lane().abortsBy(() -> HttpCall.abort(call)));
             if (exchange.test(call)) {

@@ -98,7 +98,7 @@ final class ShardCalls implements AutoCloseable {
 
     private Optional<String> send(Repeated.Request<OwnShards.Report> report) {
         String body = ShardJson.report(report.content());
-        HttpCall call = nodes.call(nodes.current());
+        HttpCall call = nodes.repeatableCall(nodes.current());
         try (call) {
             call.send(
                     new NodeRequest("POST", path.shards(report.incarnation()), List.of(), body),

@@ -96,7 +96,7 @@ public final class NodeCalls {
         long endNanos = System.nanoTime() + limit.toNanos();
         List<Failure> failures = new ArrayList<>();
         boolean mayHaveWritten = false;
-        while (true) {
+        for (int rounds = 1; ; rounds++) {
             List<URI> round = new ArrayList<>(nodes.get());
             Collections.rotate(round, -Math.max(0, round.indexOf(preferred.get())));
             for (int i = 0; i < round.size(); i++) {
@@ -120,7 +120,8 @@ public final class NodeCalls {
                     break;
                 }
             }
-            long pauseNanos = pause(failures).toNanos();
+            long pauseNanos =
+                    RetryPause.after(rounds, pause(failures), LONGEST_PAUSE).toNanos();
             if (!repeats(failures) || System.nanoTime() + pauseNanos - endNanos >= 0) {
                 throw new NotServedException(List.copyOf(failures), mayHaveWritten);
             }

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -23,7 +22,8 @@ public final class NodeStream {
     /** A stream that ends sooner counts as a failure, so that a faulty node is not asked without a pause. */
     private static final Duration SHORTEST_STREAM = Duration.ofSeconds(1);
 
-    private static final long SHORTEST_PAUSE_MILLIS = 250;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(4);
     private static final int MAX_REFUSAL_BYTES = 64 * 1024;
 
     /** Opens a connection, like {@link Transport#open}. */
@@ -54,7 +54,7 @@ public final class NodeStream {
 
         /**
          * How long to wait before the next connection. By default, only after all nodes have failed, and for a random
-         * time, so that many readers don't return at once.
+         * time that grows, so that many readers don't return at once.
          *
          * @param failures in a row; 0 after a stream that worked
          * @param nodes how many there are, at least 1
@@ -62,8 +62,7 @@ public final class NodeStream {
         default Duration pause(int failures, int nodes) {
             return failures == 0 || failures % nodes != 0
                     ? Duration.ZERO
-                    : Duration.ofMillis(
-                            ThreadLocalRandom.current().nextLong(SHORTEST_PAUSE_MILLIS, 2 * SHORTEST_PAUSE_MILLIS));
+                    : RetryPause.after(failures / nodes, FIRST_PAUSE, LONGEST_PAUSE);
         }
     }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param revoked whether it is on its way out of such a group
  * @param wasDrained whether it was drained when it left; null if it has not, or if that is no longer on record
  * @param shards with the position of this state; null unless it is a member
+ * @param idle whether it neither leads, nor is next in line, nor takes shards. A change may wait for the next repetition
  */
 public record OwnState(
         long view,
@@ -29,7 +30,8 @@ public record OwnState(
         boolean outlasts,
         boolean revoked,
         @Nullable Boolean wasDrained,
-        @Nullable ShardList shards) {
+        @Nullable ShardList shards,
+        boolean idle) {
     /** The type of the event. */
     public static final String EVENT = "member";
 
@@ -38,6 +40,38 @@ public record OwnState(
 
     /** After this silence, an agent moves to another node. */
     public static final long SILENCE_LIMIT_NANOS = 12_000_000_000L;
+
+    /** For a member that is not known to be idle. */
+    public OwnState(
+            long view,
+            long incarnation,
+            @Nullable String reason,
+            boolean leads,
+            boolean drained,
+            boolean ready,
+            long leadOrder,
+            boolean yields,
+            boolean boundToRun,
+            boolean outlasts,
+            boolean revoked,
+            @Nullable Boolean wasDrained,
+            @Nullable ShardList shards) {
+        this(
+                view,
+                incarnation,
+                reason,
+                leads,
+                drained,
+                ready,
+                leadOrder,
+                yields,
+                boundToRun,
+                outlasts,
+                revoked,
+                wasDrained,
+                shards,
+                false);
+    }
 
     /** For an incarnation that is not in the view. */
     public static OwnState absent(long view, long successor, @Nullable String reason, @Nullable Boolean wasDrained) {

@@ -156,7 +156,7 @@ public class Succession {
     /** Call this for the members that have missed a round of this node. */
     public void silent(List<PeerMessage.Question> members) {
         byGroup(members).forEach((group, silent) -> {
-            if (log.read(state -> state.policy(group).outlasts() && silent.containsKey(nextInLine(state, group)))) {
+            if (log.read(state -> state.policy(group).outlasts() && silent.containsKey(state.nextInLine(group)))) {
                 prepare(group, _ -> {});
             }
         });
@@ -186,7 +186,7 @@ public class Succession {
     private List<Long> followLead(GroupKey group, Map<Long, Availability> said, LongConsumer replaceable) {
         long leader =
                 log.read(state -> state.leader(group).map(Member::incarnation).orElse(0L));
-        long next = log.read(state -> nextInLine(state, group));
+        long next = log.read(state -> state.nextInLine(group));
         boolean isStalled = said.get(leader) == Availability.WAITS_FOR_LEAD;
         if (isStalled || said.get(next) == Availability.WAITS_FOR_LEAD) {
             prepare(group, found -> {
@@ -261,13 +261,6 @@ public class Succession {
                         && change.news().amendments().get(member.incarnation()) == Happening.PASSED_OVER)
                 .map(member -> amend(change.group(), member, new Command.Amendment.Leads(true)))
                 .toList();
-    }
-
-    private static long nextInLine(MembershipState state, GroupKey group) {
-        return state.standbys(group, 1).stream()
-                .mapToLong(Member::incarnation)
-                .findFirst()
-                .orElse(0);
     }
 
     private static Map<GroupKey, Map<Long, PeerMessage.Question>> byGroup(Collection<PeerMessage.Question> members) {

@@ -378,7 +378,7 @@ public class MemberMonitor {
         dueNanos = overNanos() - nowNanos > 0 ? earlier(dueNanos, overNanos()) : nowNanos;
     }
 
-    boolean isRevoked() {
+    public boolean isRevoked() {
         return revoked;
     }
 

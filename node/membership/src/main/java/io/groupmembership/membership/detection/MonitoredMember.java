@@ -13,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param policy the group's policy, of which only the part for this member is kept
  * @param view the number of the group's view, which pings carry
  * @param seat a seat that the node holds
+ * @param hasWork whether it led or took shards when the node took it over
  */
-public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat) {
+public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat, boolean hasWork) {
     public MonitoredMember {
         policy = policy.forMember(member.spec());
+    }
+
+    public MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat) {
+        this(group, member, policy, view, seat, false);
     }
 
     /** For a member with one monitor, or a probe. */
@@ -42,6 +47,10 @@ public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy,
         boolean held = member.seatNumbers().contains(otherSeat)
                 && member.seat(otherSeat).slot() == member.seat(seat).slot();
         return held ? new MonitoredMember(group, member, policy, view, otherSeat) : null;
+    }
+
+    public MonitoredMember withWork(boolean works) {
+        return new MonitoredMember(group, member, policy, view, seat, works);
     }
 
     public String memberId() {

@@ -20,9 +20,15 @@ import java.util.OptionalInt;
  *     {@link #NOT_LEADING}
  * @param formats the format levels that the node accepts
  * @param capacity the largest state that the node can hold; empty from nodes of fcad2efe and older
+ * @param isElecting whether the node knows no leader; false from nodes of 0.3.0 and older
  */
 public record LogPosition(
-        List<String> voters, long term, long commitIndex, FormatSupport formats, Optional<StateSize> capacity) {
+        List<String> voters,
+        long term,
+        long commitIndex,
+        FormatSupport formats,
+        Optional<StateSize> capacity,
+        boolean isElecting) {
     public static final long NOT_LEADING = -1;
 
     private static final int VERSION = 1;
@@ -32,7 +38,7 @@ public record LogPosition(
 
     /** The position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
-        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()), Optional.empty());
+        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()), Optional.empty(), false);
     }
 
     public byte[] encode() {
@@ -42,7 +48,8 @@ public record LogPosition(
         // nodes that know only level 2 read this, and nothing after it
         out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
         out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).putBoolean(formats.addsPeer());
-        capacity.ifPresent(room -> out.putLong(room.memoryBytes()).putLong(room.diskBytes()));
+        capacity.ifPresent(room ->
+                out.putLong(room.memoryBytes()).putLong(room.diskBytes()).putBoolean(isElecting));
         return out.toByteArray();
     }
 
@@ -67,7 +74,8 @@ public record LogPosition(
         FormatSupport formats = readFormats(in);
         Optional<StateSize> capacity =
                 in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
-        return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity);
+        return new LogPosition(
+                List.copyOf(voters), term, commitIndex, formats, capacity, !in.atEnd() && in.getBoolean());
     }
 
     private static FormatSupport readFormats(WireReader in) {

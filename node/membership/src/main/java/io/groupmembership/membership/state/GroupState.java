@@ -6,8 +6,10 @@ import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState.Applying;
 import io.groupmembership.membership.state.NamespaceTable.Use;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One group: its members, its view number, its policy and its shards. */
@@ -26,6 +28,11 @@ final class GroupState {
     private @Nullable Member leading;
 
     private @Nullable String leader;
+
+    private record NextInLine(long view, long incarnation) {}
+
+    /** Cached, because every agent's stream asks, and the search may visit all members. */
+    private NextInLine next = new NextInLine(-1, 0);
 
     /** @param view the number before this group's first view */
     GroupState(GroupKey key, long view, long changedAtMillis, long changedAtIndex) {
@@ -133,6 +140,38 @@ final class GroupState {
     /** Whether only its view number would be lost if this group were dropped. */
     boolean isBlank() {
         return members.size() == 0 && ownPolicy.isEmpty() && shards == null;
+    }
+
+    List<Member> standbys(int most) {
+        TreeMap<Long, Member> line = new TreeMap<>();
+        for (Member member : members.inOrder()) {
+            // no order is smaller than its member's incarnation
+            if (line.size() > most && line.lastKey() < member.incarnation()) {
+                break;
+            }
+            if (member.leadOrder() != LeadEligibility.NEVER) {
+                line.put(member.leadOrder(), member);
+            }
+            if (line.size() > most + 1) {
+                line.pollLastEntry();
+            }
+        }
+        return line.values().stream().skip(1).toList();
+    }
+
+    /** Only for readers, because the view's number changes after the members. */
+    long nextInLine() {
+        NextInLine known = next;
+        if (known.view != view) {
+            known = new NextInLine(
+                    view,
+                    standbys(1).stream()
+                            .mapToLong(Member::incarnation)
+                            .findFirst()
+                            .orElse(0));
+            next = known;
+        }
+        return known.incarnation;
     }
 
     /** The memberId of the member that leads. */

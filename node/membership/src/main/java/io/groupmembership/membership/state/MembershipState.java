@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -337,11 +336,14 @@ public final class MembershipState {
         if (own.isPresent()) {
             LeadEligibility lead = own.get().eligibility();
             boolean outlasts = policy(key).outlasts();
+            boolean leads =
+                    leader(key).filter(one -> one.incarnation() == incarnation).isPresent();
+            ShardList shards = shardsOf(key, memberId, incarnation).orElseThrow();
             return new OwnState(
                     viewNumber(key),
                     incarnation,
                     null,
-                    leader(key).filter(one -> one.incarnation() == incarnation).isPresent(),
+                    leads,
                     lead.drained(),
                     !lead.unready(),
                     lead.order(),
@@ -350,7 +352,8 @@ public final class MembershipState {
                     outlasts,
                     outlasts && own.get().revocation() != null,
                     null,
-                    shardsOf(key, memberId, incarnation).orElseThrow());
+                    shards,
+                    !leads && shards.capacity() == 0 && shards.recalled().isEmpty() && nextInLine(key) != incarnation);
         }
         long successor = listed.map(Member::incarnation)
                 .filter(other -> other > incarnation)
@@ -575,22 +578,12 @@ public final class MembershipState {
 
     /** The first members that would lead after the present leader, in that order. */
     public List<Member> standbys(GroupKey key, int most) {
-        TreeMap<Long, Member> line = new TreeMap<>();
-        tables.groups().find(key).ifPresent(group -> {
-            for (Member member : group.members().inOrder()) {
-                // no order is smaller than its member's incarnation
-                if (line.size() > most && line.lastKey() < member.incarnation()) {
-                    break;
-                }
-                if (member.leadOrder() != LeadEligibility.NEVER) {
-                    line.put(member.leadOrder(), member);
-                }
-                if (line.size() > most + 1) {
-                    line.pollLastEntry();
-                }
-            }
-        });
-        return line.values().stream().skip(1).toList();
+        return tables.groups().find(key).map(group -> group.standbys(most)).orElse(List.of());
+    }
+
+    /** The incarnation of the first standby, or 0. */
+    public long nextInLine(GroupKey key) {
+        return tables.groups().find(key).map(GroupState::nextInLine).orElse(0L);
     }
 
     /** The member that has this memberId in the group now. */

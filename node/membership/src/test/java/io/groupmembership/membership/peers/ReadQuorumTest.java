@@ -68,7 +68,7 @@ class ReadQuorumTest {
     void aPositionIsReadAsItWasWritten() {
         LogPosition position = new LogPosition(FIVE, 4, 1L << 40);
         LogPosition withCapacity =
-                new LogPosition(FIVE, 4, 17, position.formats(), Optional.of(new StateSize(1L << 33, 5)));
+                new LogPosition(FIVE, 4, 17, position.formats(), Optional.of(new StateSize(1L << 33, 5)), true);
 
         assertThat(LogPosition.decode(position.encode())).isEqualTo(position);
         assertThat(LogPosition.decode(withCapacity.encode())).isEqualTo(withCapacity);

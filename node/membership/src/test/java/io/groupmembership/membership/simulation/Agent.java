@@ -31,6 +31,7 @@ import io.groupmembership.sidecar.rules.PerShard;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.sidecar.rules.Signal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -137,6 +138,11 @@ class Agent extends Client implements Life.Links, Remarks {
             @Override
             protected Ownership ownership(long nowNanos) {
                 return rules.ownership(nowNanos);
+            }
+
+            @Override
+            protected Duration idlePatience() {
+                return simulation.parts.idlePatience(super.idlePatience());
             }
 
             @Override

@@ -62,6 +62,8 @@ final class AgentCalls {
     /** How many streams in a row have brought the state of the fenced member, and were given up at once. */
     private int hastyMoves;
 
+    private int hastyIdleMoves;
+
     /** A member that is fenced again and again may move once each time. */
     private @Nullable Long lastLeaseEndsNanos;
 
@@ -394,7 +396,19 @@ final class AgentCalls {
         ViewStream opened = new ViewStream(simulation, agent, node, errand);
         stream = opened;
         opened.open();
-        agent.state.life().lane().abortsBy(() -> world.timer(agent, world.now(), () -> broke(opened)));
+        long openedNanos = world.now();
+        int before = hastyIdleMoves;
+        hastyIdleMoves = 0;
+        agent.state.life().lane().abortsBy(() -> {
+            boolean isHasty = errand.following().isIdle()
+                    && agent.state.now().state() == MemberState.FENCED
+                    && world.now() - openedNanos < 5 * World.SECOND;
+            hastyIdleMoves = isHasty ? before + 1 : 0;
+            if (hastyIdleMoves > 1) {
+                throw new Violation("idle storm: " + agent.name() + " has no work, and gives nodes no time to answer");
+            }
+            world.timer(agent, world.now(), () -> broke(opened));
+        });
     }
 
     void received(ViewStream from, GroupEvent event) {

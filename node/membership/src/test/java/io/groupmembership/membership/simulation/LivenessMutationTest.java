@@ -12,6 +12,7 @@ import io.groupmembership.membership.simulation.ReleasedRules.Rule;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -69,6 +70,12 @@ class LivenessMutationTest {
                     @Override
                     Outliver.Mistake outliverMistake() {
                         return Outliver.Mistake.GIVES_UP_EARLY;
+                    }
+                }),
+                new LeadMutation("an idle member reconnects like a leader", "idle storm", 1, new Parts() {
+                    @Override
+                    Duration idlePatience(Duration usual) {
+                        return Duration.ZERO;
                     }
                 }),
                 new LeadMutation(

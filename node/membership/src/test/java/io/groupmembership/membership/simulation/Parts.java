@@ -33,6 +33,7 @@ import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Settings;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -178,6 +179,10 @@ class Parts implements SimulatedState.Mutation {
 
     boolean launcherHearsOfBothTimes() {
         return true;
+    }
+
+    Duration idlePatience(Duration usual) {
+        return usual;
     }
 
     StreamLag streamLag(long nowNanos) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
@@ -18,23 +19,24 @@ final class Seeds {
         AtomicLong next = new AtomicLong(from);
         long begunNanos = System.nanoTime();
         List<Tally> tallies = new ArrayList<>();
-        List<Thread> threads = new ArrayList<>();
+        List<CompletableFuture<Void>> workers = new ArrayList<>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             Tally tally = new Tally();
             tallies.add(tally);
-            threads.add(Thread.ofPlatform().start(() -> {
-                for (long seed = next.getAndIncrement();
-                        seed < from + count && System.nanoTime() - begunNanos < most.toNanos();
-                        seed = next.getAndIncrement()) {
-                    for (LongFunction<Plan> kind : kinds) {
-                        tally.add(Simulation.run(kind.apply(seed), Parts.PRODUCTION));
-                    }
-                }
-            }));
+            workers.add(CompletableFuture.runAsync(
+                    () -> {
+                        for (long seed = next.getAndIncrement();
+                                seed < from + count && System.nanoTime() - begunNanos < most.toNanos();
+                                seed = next.getAndIncrement()) {
+                            for (LongFunction<Plan> kind : kinds) {
+                                tally.add(Simulation.run(kind.apply(seed), Parts.PRODUCTION));
+                            }
+                        }
+                    },
+                    Thread.ofPlatform().daemon()::start));
         }
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        // a worker that has crashed must not look like one that has found nothing
+        workers.forEach(CompletableFuture::join);
         Tally all = new Tally();
         tallies.forEach(all::add);
         all.violations.sort(Comparator.comparingLong(bad -> bad.plan().seed()));

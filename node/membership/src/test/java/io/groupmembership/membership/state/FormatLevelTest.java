@@ -130,6 +130,7 @@ class FormatLevelTest {
 
     private static String position(OptionalInt heldAt) {
         return HexFormat.of()
-                .formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt), Optional.empty()).encode());
+                .formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt), Optional.empty(), false)
+                        .encode());
     }
 }

@@ -115,6 +115,11 @@ final class ApiServer {
         return reachability.isUnreachable();
     }
 
+    /** Whether only the last quarter of the places is free. */
+    boolean isBusy() {
+        return places.availablePermits() <= MAX_IN_FLIGHT / 4;
+    }
+
     long calls() {
         return calls.get();
     }

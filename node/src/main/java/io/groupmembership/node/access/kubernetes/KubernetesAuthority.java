@@ -102,6 +102,11 @@ public final class KubernetesAuthority implements Authority {
         return server.isUnreachable();
     }
 
+    @Override
+    public boolean isBusy() {
+        return server.isBusy() && !isUnreachable();
+    }
+
     /** The call goes on after a request has stopped waiting for it. */
     private <T> CompletableFuture<T> brieflyInAnOutage(CompletableFuture<T> answer, T unknown) {
         return isUnreachable()

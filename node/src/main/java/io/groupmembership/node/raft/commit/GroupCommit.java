@@ -10,6 +10,7 @@ import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
@@ -254,16 +256,8 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     private UnderWay take() {
-        List<Waiting> taken = new ArrayList<>(Math.min(queue.size(), MAX_REQUESTS));
-        int bytes = 0;
-        long deadline = Long.MIN_VALUE;
-        for (Waiting next = queue.peek();
-                next != null && taken.size() < MAX_REQUESTS && (taken.isEmpty() || bytes + next.bytes <= MAX_BYTES);
-                next = queue.peek()) {
-            taken.add(dequeue());
-            bytes += next.bytes;
-            deadline = next.deadlineNanos;
-        }
+        List<Waiting> taken = takeRequests();
+        long deadline = taken.isEmpty() ? Long.MIN_VALUE : taken.getLast().deadlineNanos;
         List<Reader> waitingReaders = List.copyOf(readers);
         readers.clear();
         if (!waitingReaders.isEmpty()) {
@@ -271,6 +265,33 @@ public final class GroupCommit implements AutoCloseable {
             deadline = taken.isEmpty() || last - deadline > 0 ? last : deadline;
         }
         return new UnderWay(taken, waitingReaders, deadline, !queue.isEmpty());
+    }
+
+    /** Takes as many as fit into a batch, by their {@link Precedence}. Both parts keep their order. */
+    private List<Waiting> takeRequests() {
+        List<Waiting> all = List.copyOf(queue);
+        BitSet chosen = new BitSet();
+        if (all.size() <= MAX_REQUESTS && queuedBytes <= MAX_BYTES) {
+            chosen.set(0, all.size());
+        } else {
+            BitSet first = Precedence.first(
+                    all.stream().map(one -> one.request.command()).toList());
+            IntStream rest = IntStream.range(0, all.size()).filter(i -> !first.get(i));
+            int bytes = 0;
+            for (int i :
+                    IntStream.concat(first.stream(), rest).limit(MAX_REQUESTS).toArray()) {
+                bytes += all.get(i).bytes;
+                if (i > 0 && bytes > MAX_BYTES) {
+                    break;
+                }
+                chosen.set(i);
+            }
+        }
+        List<Waiting> taken = chosen.stream().mapToObj(all::get).toList();
+        queue.clear();
+        IntStream.range(0, all.size()).filter(i -> !chosen.get(i)).forEach(i -> queue.add(all.get(i)));
+        taken.forEach(waiting -> queuedBytes -= waiting.bytes);
+        return taken;
     }
 
     private Waiting dequeue() {

@@ -56,6 +56,11 @@ public interface Replica {
         return true;
     }
 
+    /** Whether a majority of the nodes answer, and know no leader. No node can then be ahead of this one for long. */
+    default CompletableFuture<Boolean> isElecting() {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Present if this is the only node and its files are gone: it has stopped, and its state is the last copy. */
     default Optional<String> lostVolume() {
         return Optional.empty();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -120,6 +122,24 @@ class GroupCommitTest {
         assertThat(commit.submit(put(2)))
                 .as("a write after the queue has moved")
                 .isNotDone();
+    }
+
+    @Test
+    void aHandoverGoesWithTheNextBatchHoweverManyValuesWait() {
+        var _ = commit.submit(put(0));
+        leader.awaitBatch(0);
+        for (int i = 1; i < 8; i++) {
+            var _ = commit.submit(new Request(
+                    Optional.empty(), new Command.KvPut("" + i, new byte[512 << 10], new KvCondition.Always())));
+        }
+        Request leave = new Request(
+                Optional.empty(), new Command.Leave(new GroupKey("default", "ours"), "a", OptionalLong.of(1)));
+        var _ = commit.submit(leave);
+
+        leader.answer(0);
+
+        assertThat(leader.awaitBatch(1).requests()).hasSize(2).endsWith(leave);
+        assertThat(commit.figures().queued()).isEqualTo(6);
     }
 
     @Test

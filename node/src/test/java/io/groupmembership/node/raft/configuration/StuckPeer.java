@@ -22,7 +22,8 @@ final class StuckPeer implements AutoCloseable {
     private final Server server;
 
     StuckPeer(FormatSupport formats) throws IOException {
-        byte[] position = new LogPosition(List.of(), 0, LogPosition.NOT_LEADING, formats, Optional.empty()).encode();
+        byte[] position =
+                new LogPosition(List.of(), 0, LogPosition.NOT_LEADING, formats, Optional.empty(), false).encode();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder(PositionService.POSITIONS.getServiceName())
                         .addMethod(

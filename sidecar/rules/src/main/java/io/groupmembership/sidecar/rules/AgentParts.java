@@ -9,6 +9,7 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
@@ -45,6 +46,11 @@ public class AgentParts {
 
     protected StreamLag streamLag(long nowNanos) {
         return new StreamLag(nowNanos);
+    }
+
+    /** How long an idle member without a lease stays with a node that has not answered. Nodes let newcomers wait so long. */
+    protected Duration idlePatience() {
+        return Duration.ofSeconds(8);
     }
 
     protected CommandDeadline deadline(long promiseEndsNanos, StopTime time) {

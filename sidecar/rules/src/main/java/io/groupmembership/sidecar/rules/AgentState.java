@@ -109,6 +109,9 @@ public class AgentState {
 
     private void renewLease() {
         if (lease.renew(agenda, application.leadTimeNanos())) {
+            if (state == MemberState.FENCED) {
+                life.leaseRegained();
+            }
             if (state != MemberState.MEMBER) {
                 change(MemberState.MEMBER, admission());
             }

@@ -12,6 +12,11 @@ import java.util.random.RandomGenerator;
 public final class Backoff {
     private static final int MAX_DOUBLINGS = 30;
 
+    private static final Duration FIRST = Duration.ofMillis(100);
+
+    /** With the usual base, the first wait of an idle member is up to 1.6 s. */
+    private static final int IDLE_DOUBLINGS = 4;
+
     private final long baseNanos;
     private final long mostNanos;
     private final RandomGenerator random;
@@ -21,6 +26,22 @@ public final class Backoff {
         this.baseNanos = base.toNanos();
         this.mostNanos = most.toNanos();
         this.random = random;
+    }
+
+    /** For joins, streams and reports. */
+    static Backoff ofRequests(RandomGenerator random) {
+        return new Backoff(FIRST, Duration.ofSeconds(5), random);
+    }
+
+    /** An agent that leaves gets no heartbeat that tells it when the nodes are back, so it asks more often. */
+    public static Backoff ofGoodbyes(RandomGenerator random) {
+        return new Backoff(FIRST, Duration.ofSeconds(1), random);
+    }
+
+    /** Like {@link #next()}, but an idle member skips the short waits, so that members with work come first. */
+    Duration next(boolean isIdle) {
+        failures = Math.max(failures, isIdle ? IDLE_DOUBLINGS : 0);
+        return next();
     }
 
     /** How long to wait after another failure. */

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Follows one incarnation of the member, with one event stream at a time. If that breaks, it is resumed at another node
  * after a random wait. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag} decides.
  *
+ * <p>An idle member waits longer, and gives each node more time. Thousands of them may lose their streams together, and
+ * must not keep out the members that have work.
+ *
  * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group. They
  * start with the change that added the member, so that a join into a large group does not require the whole view. If
  * they lack a change, a full view is requested.
@@ -20,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It keeps its position while the agent repeats its join, so that it misses no change.
  */
 public final class Following implements Life.Stage {
-    private static final Duration BACKOFF_BASE = Duration.ofMillis(250);
-    private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
-    private static final Duration LASTING = Duration.ofSeconds(10);
+
+    private static final Duration LASTING = Duration.ofSeconds(5);
     private static final int MAX_DOUBTS = 3;
 
     /** The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected. */
@@ -42,6 +44,8 @@ public final class Following implements Life.Stage {
     private long knownView;
     private boolean fullViewNeeded;
     private long openedNanos;
+    private long progressNanos;
+    private boolean isListedAsIdle;
     private boolean isCurrent;
     private long connectedUntilNanos;
 
@@ -56,7 +60,7 @@ public final class Following implements Life.Stage {
         this.agent = agent;
         this.incarnation = incarnation;
         lag = agent.parts.streamLag(agent.agenda.now());
-        backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
+        backoff = Backoff.ofRequests(agent.parts.random());
         knownView = Math.max(0, view - 1);
         connectedUntilNanos = agent.agenda.now();
         // otherwise the stream could begin after a change of this member
@@ -71,6 +75,7 @@ public final class Following implements Life.Stage {
     @Override
     public Optional<Errand> next() {
         openedNanos = agent.agenda.now();
+        progressNanos = openedNanos;
         lag.progressed(openedNanos);
         // from now on, there is a time to move it
         agent.agenda.changed();
@@ -86,14 +91,39 @@ public final class Following implements Life.Stage {
         if (!agent.life().lane().isBusy()) {
             return;
         }
-        if (lag.leftNanos(agent.agenda.now()) <= 0) {
+        if (nanosUntilMove() <= 0) {
             if (lag.isBehind()) {
                 agent.remarks.sayAtTimes("the event stream is behind the heartbeats, trying another node");
             }
             lag.moved(agent.agenda.now());
             agent.life().lane().cancel();
         }
-        agent.agenda.askAgainIn(lag.leftNanos(agent.agenda.now()));
+        agent.agenda.askAgainIn(nanosUntilMove());
+    }
+
+    private long nanosUntilMove() {
+        long nanos = lag.leftNanos(agent.agenda.now());
+        return isIdle()
+                ? Math.max(
+                        nanos,
+                        agent.parts
+                                .idlePatience()
+                                .minus(agent.agenda.since(openedNanos))
+                                .toNanos())
+                : nanos;
+    }
+
+    /** Whether the member has no work and is not next in line, and no heartbeat has shown a change since. */
+    public boolean isIdle() {
+        return isListedAsIdle && !lag.isBehind();
+    }
+
+    /** Ends the wait for the next stream. */
+    void hurry() {
+        if (agent.life().isIn(this)) {
+            backoff.reset();
+            agent.life().lane().pause(Duration.ZERO);
+        }
     }
 
     /** Whether the member's shards need a stream of their own. */
@@ -123,7 +153,11 @@ public final class Following implements Life.Stage {
 
     /** The parameters are explained at {@link StreamLag}. */
     void heardOf(long view, long position, long intervalNanos) {
+        boolean wasIdle = isIdle();
         lag.heardOf(view, position, intervalNanos, agent.agenda.now());
+        if (wasIdle && !isIdle()) {
+            hurry();
+        }
         if (lag.isBehind()) {
             streamFails();
         }
@@ -131,7 +165,8 @@ public final class Following implements Life.Stage {
 
     /** The stream has brought some bytes. */
     public void progressed() {
-        lag.progressed(agent.agenda.now());
+        progressNanos = agent.agenda.now();
+        lag.progressed(progressNanos);
         if (!lag.isBehind()) {
             streamWorks();
         }
@@ -141,6 +176,9 @@ public final class Following implements Life.Stage {
     public boolean received(GroupEvent event) {
         if (!agent.life().isIn(this)) {
             return false;
+        }
+        if (event.leftReason() == null) {
+            isListedAsIdle = event.lead() != null && event.lead().idle();
         }
         PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
         switch (decision) {
@@ -200,10 +238,11 @@ public final class Following implements Life.Stage {
             agent.life().doubt();
             return false;
         }
-        if (agent.agenda.since(openedNanos).compareTo(LASTING) > 0) {
+        // neither a timeout nor a stream that ends after its first event is a success
+        if (progressNanos - openedNanos > LASTING.toNanos()) {
             backoff.reset();
         }
-        lane.pause(cancelled ? Duration.ZERO : backoff.next());
+        lane.pause(cancelled && !isIdle() ? Duration.ZERO : backoff.next(isIdle()));
         return true;
     }
 }

@@ -52,7 +52,14 @@ public record GroupEvent(
 
     private static @Nullable Lead lead(OwnState own) {
         if (own.shards() != null) {
-            return new Lead(own.drained(), own.ready(), own.leadOrder(), own.yields(), own.outlasts(), own.revoked());
+            return new Lead(
+                    own.drained(),
+                    own.ready(),
+                    own.leadOrder(),
+                    own.yields(),
+                    own.outlasts(),
+                    own.revoked(),
+                    own.idle());
         }
         Boolean wasDrained = own.wasDrained();
         return wasDrained == null ? null : new Lead(wasDrained, false, 0);
@@ -62,9 +69,16 @@ public record GroupEvent(
      * @param order the member with the lowest order leads; 0 if it can't lead
      * @param yields whether it was asked to hand the lead over. Only its own state has this and the rest, see {@link OwnState}
      */
-    public record Lead(boolean drained, boolean ready, long order, boolean yields, boolean outlasts, boolean revoked) {
+    public record Lead(
+            boolean drained,
+            boolean ready,
+            long order,
+            boolean yields,
+            boolean outlasts,
+            boolean revoked,
+            boolean idle) {
         public Lead(boolean drained, boolean ready, long order) {
-            this(drained, ready, order, false, false, false);
+            this(drained, ready, order, false, false, false, false);
         }
     }
 }

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods that take a result return whether to try another node.
  */
 public final class Joining implements Life.Stage {
-    private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
-    private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
+
     /** Between joins while a container runs, and the kubelet has not reported that yet. */
     private static final Duration WHILE_REPORTED = Duration.ofMillis(200);
 
@@ -91,7 +90,7 @@ public final class Joining implements Life.Stage {
         this.addresses = announced;
         this.announced = announced != null;
         repeats = announced != null;
-        backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
+        backoff = Backoff.ofRequests(agent.parts.random());
         begunNanos = agent.agenda.now();
         askedNanos = begunNanos;
         key = agent.parts.unique().toString();

@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar.rules;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -21,8 +20,6 @@ public class LateGoodbyes {
     /** As long as the nodes wait after a lease of the default policy. A launcher may be late, or a stop command slow. */
     private static final long MARGIN_NANOS = 2_500_000_000L;
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
-
     /**
      * @param untilNanos nothing relies on the lease of this membership after this time, apart from the agent's commands
      * @param grantedUntilNanos the end of the lease that the nodes have granted
@@ -31,6 +28,7 @@ public class LateGoodbyes {
 
     private final AgentState agent;
     private final Lane lane;
+    private final Backoff backoff;
 
     private Consumer<Promised> record = _ -> {};
     private Optional<Promised> own = Optional.empty();
@@ -44,6 +42,7 @@ public class LateGoodbyes {
     protected LateGoodbyes(AgentState agent) {
         this.agent = agent;
         lane = new Lane(agent.agenda);
+        backoff = Backoff.ofGoodbyes(agent.parts.random());
         isRecording = agent.settings.hasSupervisor();
     }
 
@@ -150,9 +149,10 @@ public class LateGoodbyes {
         boolean _ = lane.finish();
         if (failure.isPresent()) {
             agent.remarks.sayAtTimes(failure.get());
-            lane.pause(RETRY);
+            lane.pause(backoff.next());
         } else if (pending.equals(sent)) {
             pending = Optional.empty();
+            backoff.reset();
             agent.life().nameIsFree();
         }
     }

@@ -15,9 +15,11 @@ import java.util.Optional;
  * goodbye}.
  */
 public final class Leaving implements Life.Stage {
-    private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(700);
+    /** For the first attempt of a member with work, in case its node is frozen. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     /** A goodbye that takes longer is held up by an outage. */
     private static final Duration USUAL_TIME = Duration.ofSeconds(5);
@@ -45,6 +47,8 @@ public final class Leaving implements Life.Stage {
     private final long begunNanos;
     private final long readersLimitNanos;
     private final Optional<LateGoodbyes.Promised> earlyEnd;
+    private final Backoff backoff;
+    private Duration timeout;
     private Optional<Request> request;
     private String lastFailure = "the time limit was reached";
     private int refusals;
@@ -53,6 +57,8 @@ public final class Leaving implements Life.Stage {
     Leaving(AgentState agent, boolean withdraws, Optional<LateGoodbyes.Promised> earlyEnd) {
         this.earlyEnd = earlyEnd;
         this.agent = agent;
+        backoff = Backoff.ofGoodbyes(agent.parts.random());
+        timeout = agent.life().isIdle() ? TIMEOUT : SHORT_TIMEOUT;
         begunNanos = agent.agenda.now();
         readersLimitNanos = agent.agenda.after(READERS_LIMIT);
         request = withdraws ? Optional.of(request(agent, Kind.WITHDRAW)) : Optional.empty();
@@ -80,7 +86,7 @@ public final class Leaving implements Life.Stage {
             giveUp();
             return Optional.empty();
         }
-        Duration limit = Duration.ofNanos(Math.min(ATTEMPT_LIMIT.toNanos(), limitNanos - agent.agenda.now()));
+        Duration limit = Duration.ofNanos(Math.min(timeout.toNanos(), limitNanos - agent.agenda.now()));
         return request.map(one -> new Errand.SayGoodbye(this, one, limit));
     }
 
@@ -135,7 +141,8 @@ public final class Leaving implements Life.Stage {
             if (isOutage) {
                 agent.remarks.sayAtTimes("can't leave yet, retrying until the lease ends: " + failure);
             }
-            agent.life().lane().pause(isOutage ? LONGEST_PAUSE : PAUSE);
+            timeout = TIMEOUT;
+            agent.life().lane().pause(backoff.next());
             return true;
         } else {
             giveUp();

@@ -5,6 +5,7 @@ import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.protocol.tls.HelloHint;
 import io.groupmembership.sidecar.rules.Unreached.Heard;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,6 +75,7 @@ public final class Life {
     private Optional<Errand.End> end = Optional.empty();
     private OptionalLong stopNanos = OptionalLong.empty();
     private long followedSinceNanos;
+    private boolean wasIdle = true;
 
     Life(AgentState agent) {
         this.agent = agent;
@@ -81,7 +83,7 @@ public final class Life {
         rejoins = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
         doubts = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
         unreached = new Unreached(agent.parts.random());
-        lead = new Repeated<>(agent, Duration.ofMillis(250), this::leadRequest);
+        lead = new Repeated<>(agent, this::leadRequest);
         joining = new Joining(agent, null, null);
     }
 
@@ -237,6 +239,26 @@ public final class Life {
         enter(following.orElseThrow().resumed());
     }
 
+    /** The lease is back after an outage, so the nodes answer again. */
+    void leaseRegained() {
+        if (!isIdle()) {
+            following.ifPresent(Following::hurry);
+            lead.hurry();
+            agent.shards().reports().hurry();
+        }
+    }
+
+    /** Empty if work may depend on the agent's next request. */
+    public Optional<HelloHint> hint() {
+        return Optional.of(admission.isEmpty() ? HelloHint.NEWCOMER : HelloHint.IDLE)
+                .filter(_ -> isIdle() && !agent.goodbyes().isPending());
+    }
+
+    /** Without a membership, the last one counts. */
+    boolean isIdle() {
+        return following.map(Following::isIdle).orElse(wasIdle);
+    }
+
     /** Part of {@link AgentState#at}. */
     public void guard() {
         if (following.isEmpty() || !agent.settings.isLeased()) {
@@ -303,6 +325,7 @@ public final class Life {
     }
 
     private void endFollowing() {
+        wasIdle = isIdle();
         links.end();
         following = Optional.empty();
         agent.shards().lane().cancel();
@@ -373,6 +396,7 @@ public final class Life {
     /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */
     private void leave() {
         boolean isMember = following.isPresent();
+
         boolean withdraws = !isMember && isIn(joining) && joining.wasSent();
         Optional<LateGoodbyes.Promised> earlyEnd = agent.earlyEnd();
         endFollowing();

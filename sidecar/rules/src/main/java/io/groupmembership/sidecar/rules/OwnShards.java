@@ -5,7 +5,6 @@ import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * on a stream of their own.
  */
 public final class OwnShards {
-    private static final Duration BACKOFF_BASE = Duration.ofMillis(100);
-    private static final Duration BACKOFF_MOST = Duration.ofSeconds(5);
 
     /** @param failures empty if the nodes know them, or can't store them */
     public record Report(int capacity, List<Grant> released, Optional<List<ShardFailure>> failures) {}
@@ -44,8 +41,8 @@ public final class OwnShards {
     OwnShards(AgentState agent) {
         this.agent = agent;
         lane = new Lane(agent.agenda);
-        backoff = new Backoff(BACKOFF_BASE, BACKOFF_MOST, agent.parts.random());
-        reports = new Repeated<>(agent, BACKOFF_BASE, this::report);
+        backoff = Backoff.ofRequests(agent.parts.random());
+        reports = new Repeated<>(agent, this::report);
         ownership.end();
     }
 

@@ -19,11 +19,11 @@ public final class Repeated<T> {
     private Optional<Request<T>> last = Optional.empty();
     private boolean failed;
 
-    Repeated(AgentState agent, Duration firstPause, Supplier<Optional<T>> wanted) {
+    Repeated(AgentState agent, Supplier<Optional<T>> wanted) {
         this.agent = agent;
         this.wanted = wanted;
         this.lane = new Lane(agent.agenda);
-        this.backoff = new Backoff(firstPause, LONGEST_PAUSE, agent.parts.random());
+        this.backoff = Backoff.ofRequests(agent.parts.random());
     }
 
     /** What to send now. Report the result to {@link #answered}. */
@@ -41,6 +41,14 @@ public final class Repeated<T> {
             lane.cancel();
         }
         return lane.isFree() ? lane.begin(request) : Optional.empty();
+    }
+
+    /** Repeats a request that has failed without further delay. */
+    void hurry() {
+        if (failed) {
+            backoff.reset();
+            lane.pause(Duration.ZERO);
+        }
     }
 
     /** Whether the present request is of this kind, and its last attempt has failed. */

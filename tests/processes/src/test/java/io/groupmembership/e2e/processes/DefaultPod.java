@@ -45,6 +45,11 @@ public final class DefaultPod {
      * count the node's files, because the volumes of a rig are in memory.
      */
     public static NodeLaunch launch() throws IOException {
+        return launch(Home.PATH);
+    }
+
+    /** The same for the node of the build below this root. */
+    static NodeLaunch launch(Path home) throws IOException {
         List<String> arguments = new ArrayList<>(arguments("node/jvm.args"));
         arguments.removeIf(argument -> argument.startsWith("-Xmx"));
         arguments.addAll(arguments("deploy/images/node.args"));
@@ -52,7 +57,7 @@ public final class DefaultPod {
         // the image's directory does not exist here
         arguments.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
         arguments.add(NodeStrain.LOG_TRANSFERS);
-        NodeLaunch built = NodeLaunch.ofHome(Home.PATH);
+        NodeLaunch built = NodeLaunch.ofHome(home);
         return new NodeLaunch(built.java(), built.nodeJar(), Optional.empty(), built.aotCache(), arguments);
     }
 

@@ -212,8 +212,8 @@ final class ProcessCluster implements Nodes, Started.Part {
     }
 
     /** Starts a node and returns at once. */
-    void start(String nodeId) throws IOException {
-        local.start(nodeId);
+    void start(String nodeId, String... settings) throws IOException {
+        local.start(nodeId, settings);
     }
 
     /** Starts nodes and waits until all that run are ready. */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /** Answers a node's questions about pods as Kubernetes does. Every pod runs, and its name is also its uid. */
 final class StandInApiServer implements AutoCloseable {
@@ -30,6 +31,8 @@ final class StandInApiServer implements AutoCloseable {
     private final HttpsServer server;
     private final Map<String, String> groups = new ConcurrentHashMap<>();
     private volatile boolean down;
+    private volatile Duration delay = Duration.ZERO;
+    private volatile boolean allowsAll;
 
     StandInApiServer(Path credentials) throws IOException, GeneralSecurityException {
         Files.createDirectory(credentials);
@@ -38,9 +41,10 @@ final class StandInApiServer implements AutoCloseable {
                 CertificateRequest.node("kubernetes", List.of(), List.of("127.0.0.1"), LIFE), Instant.now());
         Files.writeString(credentials.resolve("ca.crt"), authority.keyed().certificatePem());
         Files.writeString(credentials.resolve("token"), tokenOf("node"));
-        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
+        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 256);
         server.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(own.key(), own.certificate())));
         server.createContext("/", this::answer);
+        server.setExecutor(Thread::startVirtualThread);
         server.start();
     }
 
@@ -56,6 +60,12 @@ final class StandInApiServer implements AutoCloseable {
         groups.put(pod, group.name());
     }
 
+    /** From now on, each token is that of a user with all rights, and its review takes so long. */
+    void allowAllAfter(Duration reviewTime) {
+        allowsAll = true;
+        delay = reviewTime;
+    }
+
     /** From now on, every request gets 503. */
     void fail() {
         down = true;
@@ -69,7 +79,7 @@ final class StandInApiServer implements AutoCloseable {
             String json = switch (name) {
                 case "tokenreviews" ->
                     review(spec.path("token").asText().replaceAll("^x\\.|\\.x$", ""), spec.path("audiences"));
-                case "subjectaccessreviews" -> "{\"status\": {\"allowed\": false}}";
+                case "subjectaccessreviews" -> "{\"status\": {\"allowed\": " + allowsAll + "}}";
                 default -> pod(name);
             };
             int success = exchange.getRequestMethod().equals("POST") ? 201 : 200;
@@ -78,7 +88,13 @@ final class StandInApiServer implements AutoCloseable {
         }
     }
 
-    private static String review(String pod, JsonNode audiences) {
+    private String review(String pod, JsonNode audiences) {
+        if (allowsAll) {
+            LockSupport.parkNanos(delay.toNanos());
+            return """
+                    {"status": {"authenticated": true, "audiences": %s, "user": {"username": "user"}}}
+                    """.formatted(audiences);
+        }
         return """
                 {"status": {"authenticated": true, "audiences": %2$s, "user": {
                   "username": "system:serviceaccount:default:default", "uid": "u", "groups": [], "extra": {

@@ -8,7 +8,10 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.WatchStream;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,6 +137,59 @@ class StuckThreadsIT {
             assertThat(cluster.exitStatus(stuck)).isEqualTo(5);
             assertThat(cluster.lastWord(stuck)).contains("did not stop within 25 s");
         }
+    }
+
+    @Test
+    void streamsOutlastASlowElectionAndLapsedLeasesAreCounted() throws Exception {
+        List<String> followers = cluster.followers();
+        joinUntilOneIsMonitoredBy(followers.getFirst());
+        // each has been a candidate then, so its debugger finds the class
+        for (String nodeId : List.of(
+                followers.getFirst(), followers.getLast(), cluster.otherThan(followers.toArray(String[]::new)))) {
+            gm("nodes", "transfer", nodeId, "--admin", admin(cluster.leader()));
+        }
+        NodeApi node = cluster.api(followers.getFirst());
+        Group group = new Group(cluster, GROUP);
+        WatchStream watch = WatchStream.open(node, group.path(), "");
+        assertThat(node.get("/q/metrics").text()).contains("gm_leases_lapsed_total 0.0", "gm_node_lease_held 1.0");
+
+        try (Debugger first = new Debugger(cluster.pid(followers.getFirst()));
+                Debugger second = new Debugger(cluster.pid(followers.getLast()))) {
+            List.of(first, second)
+                    .forEach(one -> one.holdAt("org.apache.ratis.server.impl.LeaderElection", "submitRequests"));
+            cluster.kill(cluster.leader());
+            await().atMost(Nodes.LIMIT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(node.get("/q/metrics").text())
+                            .containsPattern("gm_leases_lapsed_total [1-9]")
+                            .contains("gm_node_lease_held 0.0"));
+        }
+
+        write(node);
+        long view = node.post(group.members(), Group.joiner("late", "127.0.0.1:1", "tcp"))
+                .json()
+                .get("view")
+                .asLong();
+        watch.awaitEvent("the join after the election", event -> event.view() == view);
+    }
+
+    @Test
+    void theHealthPortFailsWhileAnEventLoopIsStuck() throws Exception {
+        int port = FreePorts.next();
+        NodeApi health = new NodeApi(URI.create("http://127.0.0.1:" + port));
+        cluster.kill("node-1");
+        cluster.start("node-1", "-Dgm.health-port=" + port);
+        await().atMost(Nodes.LIMIT)
+                .ignoreExceptions()
+                .until(() -> health.get(READY).status() == 200);
+
+        try (Debugger debugger = new Debugger(cluster.pid("node-1"))) {
+            debugger.holdAt("io.groupmembership.node.http.RequestGate", "admit");
+            var _ = cluster.api("node-1").getLater("/v1/groups");
+            await().atMost(Nodes.LIMIT).until(() -> health.get("/q/health/live").status() == 503);
+        }
+
+        await().atMost(Nodes.LIMIT).until(() -> health.get("/q/health/live").status() == 200);
     }
 
     private void joinUntilOneIsMonitoredBy(String nodeId) throws IOException, InterruptedException {

@@ -151,6 +151,12 @@ class TlsIT {
                     "--server",
                     cluster.url(nodeId).toString());
             assertThat(members.out()).as("%s", members).contains("web-1");
+            // without a certificate, an agent gets BoringSSL if that can use the node's key
+            AgentProcess anonymous = AgentProcess.join(
+                    own, cluster.url(nodeId).toString(), GROUP, "at-" + nodeId, "--ca=" + admin.resolve("ca.crt"));
+            assertThat(anonymous.incarnation()).isPositive();
+            anonymous.terminate();
+            assertThat(anonymous.exitStatus()).isZero();
         }
         GmRun backup = GmRun.of(own, Map.of(), "backup", own.resolve("copy").toString(), "--data", data.toString());
         assertThat(backup.out()).as("at the admin port: %s", backup).contains("1 member");
@@ -213,6 +219,10 @@ class TlsIT {
         assertThat(urls).allSatisfy(url -> assertThat(isServed(late, url)).isFalse());
         AgentProcess added = agent(cluster, set, "a-" + AGENTS);
         assertThat(added.incarnation()).isPositive();
+        assertThat(AgentProcess.join(directory, cluster.urls(), GROUP, "anonymous", "--ca=" + set.bundleFile())
+                        .incarnation())
+                .as("BoringSSL has the new certificate too")
+                .isPositive();
         requests.goOn();
         System.out.println(requests.rounds() + " rounds of requests while the CA of " + AGENTS + " agents was changed");
         assertThat(cluster.runningNodeIds()).containsExactlyElementsOf(cluster.nodeIds());

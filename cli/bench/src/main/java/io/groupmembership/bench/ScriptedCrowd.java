@@ -1,0 +1,116 @@
+package io.groupmembership.bench;
+
+import io.groupmembership.protocol.ServerUrls;
+import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.sidecar.cluster.NodeList;
+import io.groupmembership.sidecar.cluster.NodeTransport;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE [TOKEN_DIRECTORY]}. With the jars of an
+ * earlier release first on the class path, they are that release's agents.
+ *
+ * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
+ * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
+ * is three numbers: the joins so far, the members without a stream, and the leases lost so far.
+ */
+public final class ScriptedCrowd {
+    private static final int GROUP_SIZE = 100;
+    private static final int CALLERS = 32;
+
+    /** As in the sidecar. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Queue<BenchAgent> members = new ArrayDeque<>();
+    private final LongAdder joined = new LongAdder();
+    private final BenchAgent.Surroundings around;
+    private final String heartbeatAddress;
+    private int started;
+
+    private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) throws IOException {
+        around = new BenchAgent.Surroundings(nodes, heartbeats);
+        heartbeatAddress = heartbeats.address();
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<ServerUrl> urls = ServerUrls.parseEach(arguments[0], false);
+        TlsFiles trust = new TlsFiles(Path.of(arguments[1]), Optional.empty(), Optional.empty());
+        Optional<Path> tokens = Stream.of(arguments).skip(2).findFirst().map(Path::of);
+        try (HeartbeatResponder heartbeats =
+                new HeartbeatResponder(URI.create(arguments[0].split(",", 2)[0]))) {
+            ScriptedCrowd crowd =
+                    new ScriptedCrowd(id -> nodes(urls, trust, tokens.map(all -> all.resolve(id))), heartbeats);
+            for (String line = IO.readln(); line != null; line = IO.readln()) {
+                String[] words = line.split(" ", -1);
+                IO.println(
+                        crowd.run(words[0], Integer.parseInt(words[1]), Duration.ofSeconds(Long.parseLong(words[2]))));
+            }
+        }
+    }
+
+    private static NodeList nodes(List<ServerUrl> urls, TlsFiles trust, Optional<Path> token) {
+        try {
+            if (token.isPresent()) {
+                Files.writeString(token.get(), "x." + token.get().getFileName() + ".x");
+            }
+            return new NodeList(urls, NodeTransport.of(Optional.of(trust), token, _ -> {}), new Random());
+        } catch (IOException | TlsException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private String run(String command, int count, Duration time) throws InterruptedException {
+        long begunNanos = System.nanoTime();
+        Semaphore callers = new Semaphore(CALLERS);
+        for (int i = 0; i < count; i++) {
+            TimeUnit.NANOSECONDS.sleep(begunNanos + time.toNanos() * i / count - System.nanoTime());
+            if (command.equals("join")) {
+                callers.acquire();
+            } else if (command.equals("replace")) {
+                BenchAgent oldest = members.remove();
+                var _ = threads.submit(() -> {
+                    oldest.leave(LEAVE_TIMEOUT);
+                    return oldest;
+                });
+            }
+            start(callers);
+        }
+        callers.acquire(CALLERS);
+        return joined.sum() + " "
+                + members.stream().filter(BenchAgent::lacksStream).count() + " " + around.fenced.sum();
+    }
+
+    private void start(Semaphore callers) {
+        BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
+        BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
+        members.add(agent);
+        var _ = threads.submit(() -> {
+            try {
+                agent.joined();
+                joined.increment();
+                return agent;
+            } finally {
+                callers.release();
+            }
+        });
+    }
+}

@@ -1,0 +1,188 @@
+package io.groupmembership.node.http;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.netty.channel.Channel;
+import io.netty.channel.nio.AbstractNioChannel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Holds new TLS connections until the {@link HandshakeQueue} lets them begin. It has a thread of its own, which reads
+ * their first bytes. So a client that is silent or gives up costs no handshake, and nothing here waits for a client.
+ * The thread also tells when the node lacks processor time: it then wakes up late.
+ */
+final class HandshakeGate implements AutoCloseable {
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long TICK_MILLIS = 20;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
+    private static final long LATE_NANOS = 3 * TICK_NANOS;
+
+    /** Without connections, the thread stops ticking after this time. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** An agent's ClientHello is smaller. The socket keeps the rest of a larger one. */
+    private static final int HELLO_BYTES = 2 * 1024;
+
+    /** Begins the handshake of a connection. */
+    interface Entry {
+        /** Must not wait. Completes when the node has processed these bytes, or has closed the connection. */
+        CompletableFuture<?> enter(byte[] hello);
+    }
+
+    private static final class Waiting {
+        private final Channel channel;
+        private final SocketChannel socket;
+        private final Entry entry;
+        private final long sinceNanos = System.nanoTime();
+        private final ByteBuffer hello = ByteBuffer.allocate(HELLO_BYTES);
+        private boolean isQueued;
+
+        Waiting(Channel channel, Entry entry) {
+            this.channel = channel;
+            this.socket =
+                    (SocketChannel) ((AbstractNioChannel) channel).unsafe().ch();
+            this.entry = entry;
+        }
+
+        byte[] received() {
+            return Arrays.copyOf(hello.array(), hello.position());
+        }
+    }
+
+    private final int capacity;
+    private final BlockingQueue<Waiting> arrivals;
+    private final Selector selector = Selector.open();
+    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private final SequencedSet<Waiting> byAge = new LinkedHashSet<>();
+    private final HandshakeQueue<Waiting> queue = new HandshakeQueue<>(System.nanoTime());
+    private final AtomicInteger running = new AtomicInteger();
+    private volatile int waiting;
+    private volatile boolean closed;
+
+    /** @param capacity if more connections wait, the oldest is closed */
+    HandshakeGate(int capacity) throws IOException {
+        this.capacity = capacity;
+        arrivals = new ArrayBlockingQueue<>(capacity);
+        Thread.ofPlatform().name("handshake-gate").daemon().start(this::run);
+    }
+
+    /** @param channel accepted, and not registered with an event loop */
+    void hold(Channel channel, Entry entry) {
+        if (!arrivals.offer(new Waiting(channel, entry))) {
+            channel.unsafe().closeForcibly();
+        }
+        selector.wakeup();
+    }
+
+    int waiting() {
+        return waiting;
+    }
+
+    private void run() {
+        long passNanos = System.nanoTime();
+        long busyNanos = passNanos;
+        try (selector) {
+            while (!closed) {
+                boolean ticks = passNanos - busyNanos < QUIET_NANOS;
+                selector.select(this::read, ticks ? TICK_MILLIS : 0);
+                long nowNanos = System.nanoTime();
+
+                if (ticks && nowNanos - passNanos > LATE_NANOS) {
+                    queue.starved(nowNanos);
+                } else if (nowNanos / TICK_NANOS != passNanos / TICK_NANOS) {
+                    queue.keptUp(nowNanos);
+                }
+                passNanos = nowNanos;
+                takeArrivals();
+                while (!byAge.isEmpty() && nowNanos - byAge.getFirst().sinceNanos > MAX_WAIT_NANOS) {
+                    drop(byAge.getFirst());
+                }
+                busyNanos = byAge.isEmpty() ? busyNanos : nowNanos;
+                admit(nowNanos);
+            }
+            List.copyOf(byAge).forEach(this::drop);
+        } catch (IOException e) {
+            // this ends the node, which could accept no client any more
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void takeArrivals() throws IOException {
+        List<Waiting> arrived = new ArrayList<>();
+        arrivals.drainTo(arrived);
+        for (Waiting one : arrived) {
+            if (byAge.size() == capacity) {
+                drop(byAge.getFirst());
+            }
+            byAge.add(one);
+            read(one.socket.register(selector, SelectionKey.OP_READ, one));
+        }
+    }
+
+    private void read(SelectionKey key) {
+        Waiting one = (Waiting) key.attachment();
+        int count;
+        try {
+            do {
+                count = one.socket.read(one.hello);
+            } while (count > 0);
+        } catch (IOException _) {
+            count = -1;
+        }
+        if (count < 0) {
+            drop(one);
+        } else if (one.hello.position() > 0 && !one.isQueued) {
+            one.isQueued = true;
+            queue.add(one, one.received());
+        }
+        if (!one.hello.hasRemaining()) {
+            key.cancel();
+        }
+    }
+
+    private void admit(long nowNanos) {
+        while (queue.size() > 0) {
+            Optional<Waiting> next = queue.next(running.get(), nowNanos, system.getProcessCpuTime());
+            if (next.isEmpty()) {
+                break;
+            }
+            Waiting one = next.get();
+            byAge.remove(one);
+            Optional.ofNullable(one.socket.keyFor(selector)).ifPresent(SelectionKey::cancel);
+            running.incrementAndGet();
+            var _ = one.entry.enter(one.received()).whenComplete((_, _) -> {
+                running.decrementAndGet();
+                selector.wakeup();
+            });
+        }
+        waiting = queue.size();
+    }
+
+    private void drop(Waiting one) {
+        byAge.remove(one);
+        queue.remove(one);
+        one.channel.unsafe().closeForcibly();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        selector.wakeup();
+    }
+}

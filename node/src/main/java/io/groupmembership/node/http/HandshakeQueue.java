@@ -1,0 +1,87 @@
+package io.groupmembership.node.http;
+
+import io.groupmembership.protocol.tls.HelloHint;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides which of the waiting TLS handshakes begins next. Pure, and not thread-safe.
+ *
+ * <ol>
+ *   <li>Newcomers, idle members and all other clients have a line each, and the lines take turns. So a leader or an
+ *       administrator does not wait behind a crowd of agents.
+ *   <li>In a line the newest comes first, because its client has the most time left.
+ *   <li>While the node has processor time to spare, a window of handshakes runs at once. It grows as long as that lasts.
+ *   <li>If the node was kept waiting for a processor, the window closes for a moment, and then begins again at one.
+ *   <li>Each line may always begin one for each 100 ms of processor time that the node uses, and can save up a few.
+ *       So no other load keeps it out for good.
+ * </ol>
+ */
+final class HandshakeQueue<T> {
+    private static final int MAX_WINDOW = 32;
+    private static final int MAX_SAVED = 3;
+    private static final long CLOSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long CPU_NANOS_EACH = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final class Line {
+        private final SequencedSet<T> waiting = new LinkedHashSet<>();
+        private long dueCpuNanos;
+    }
+
+    private final Line newcomers = new Line();
+    private final Line idle = new Line();
+    private final Line others = new Line();
+    private final SequencedSet<Line> turns = new LinkedHashSet<>(List.of(others, idle, newcomers));
+    private int window = 1;
+    private long opensNanos;
+
+    HandshakeQueue(long nowNanos) {
+        opensNanos = nowNanos;
+    }
+
+    void add(T connection, byte[] hello) {
+        Line line = HelloHint.NEWCOMER.isIn(hello) ? newcomers : HelloHint.IDLE.isIn(hello) ? idle : others;
+        line.waiting.add(connection);
+    }
+
+    void remove(T connection) {
+        turns.forEach(line -> line.waiting.remove(connection));
+    }
+
+    int size() {
+        return newcomers.waiting.size() + idle.waiting.size() + others.waiting.size();
+    }
+
+    /** A thread of the node has just had to wait for a processor. */
+    void starved(long nowNanos) {
+        window = 1;
+        opensNanos = nowNanos + CLOSED_NANOS;
+    }
+
+    /**
+     * @param running the handshakes that have begun, and whose first message the node has not answered yet
+     * @param cpuNanos the processor time that the node has used so far
+     */
+    Optional<T> next(int running, long nowNanos, long cpuNanos) {
+        boolean hasRoom = nowNanos - opensNanos >= 0 && running < window;
+        for (Line line : turns) {
+            if (!line.waiting.isEmpty() && (hasRoom || cpuNanos >= line.dueCpuNanos)) {
+                if (!hasRoom) {
+                    line.dueCpuNanos =
+                            Math.max(line.dueCpuNanos, cpuNanos - MAX_SAVED * CPU_NANOS_EACH) + CPU_NANOS_EACH;
+                }
+                turns.addLast(line);
+                return Optional.of(line.waiting.removeLast());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The node has run for a while without waiting for a processor. */
+    void keptUp(long nowNanos) {
+        window = nowNanos - opensNanos >= 0 ? Math.min(window + 1, MAX_WINDOW) : window;
+    }
+}

@@ -1,0 +1,65 @@
+package io.groupmembership.e2e.processes;
+
+import io.groupmembership.cli.local.NodeLaunch;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Thousands of members in one process: the load tool's {@code ScriptedCrowd}, or its counterpart for etcd. */
+record CrowdProcess(Process process) {
+    /** @param absent the members that have no stream, or at etcd no session */
+    record Counts(int joins, int absent, int lostLeases) {}
+
+    static CrowdProcess start(List<String> command, Path log) throws IOException {
+        return new CrowdProcess(
+                new ProcessBuilder(command).redirectError(log.toFile()).start());
+    }
+
+    /** The command that runs the agents of the build below this root. */
+    static List<String> agentsOf(Path home, String... arguments) {
+        Path agent = Home.agentJar(home);
+        return Stream.concat(
+                        Stream.of(
+                                NodeLaunch.currentJava().toString(),
+                                "@" + Home.PATH.resolve("cli/bench/jvm.args"),
+                                "-Xms1g",
+                                // the nodes choose this one anyway, and a second key for each attempt would overload
+                                // the crowd
+                                "-Djdk.tls.namedGroups=x25519",
+                                "-cp",
+                                agent
+                                        + File.pathSeparator
+                                        + Home.PATH.resolve("cli/bench/target/groupmembership-bench.jar"),
+                                "io.groupmembership.bench.ScriptedCrowd"),
+                        Stream.of(arguments))
+                .toList();
+    }
+
+    Counts join(int members) throws IOException {
+        return run("join", members, 0);
+    }
+
+    Counts add(int perSecond, int seconds) throws IOException {
+        return run("add", perSecond * seconds, seconds);
+    }
+
+    Counts replace(int perSecond, int seconds) throws IOException {
+        return run("replace", perSecond * seconds, seconds);
+    }
+
+    Counts counts() throws IOException {
+        return add(0, 0);
+    }
+
+    private Counts run(String command, int count, int seconds) throws IOException {
+        process.outputWriter()
+                .append(command + " " + count + " " + seconds + "\n")
+                .flush();
+        String answer = Objects.requireNonNull(process.inputReader().readLine(), "the crowd has ended");
+        int[] numbers = Stream.of(answer.split(" ")).mapToInt(Integer::parseInt).toArray();
+        return new Counts(numbers[0], numbers[1], numbers[2]);
+    }
+}

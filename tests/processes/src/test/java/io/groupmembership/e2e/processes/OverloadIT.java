@@ -1,0 +1,35 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A short case of {@link OverloadSoak}, without a claim about speed. */
+@ExtendWith(Started.class)
+@Needs("root")
+class OverloadIT {
+    @Test
+    void leadersWorkAndHandOverWhileMoreAgentsArriveThanTheNodesCanTake(@TempDir Path directory) throws Exception {
+        try (OverloadRig rig = new OverloadRig(directory, DefaultPod.launch(), Home.PATH)) {
+            rig.crowd.join(100);
+            rig.limit(300);
+            try (KubeletProbes probes = rig.probe()) {
+                rig.crowd.add(100, 5);
+                rig.handOver();
+                await("all newcomers are in")
+                        .atMost(OverloadRig.PATIENCE.multipliedBy(2))
+                        .until(() -> rig.crowd.counts().absent() == 0);
+
+                assertThat(rig.bystanders.pair().tokens()).hasSize(2);
+                assertThat(rig.bystanders.stopped()).isZero();
+                assertThat(probes.notLive).hasValue(0);
+            }
+        }
+    }
+}

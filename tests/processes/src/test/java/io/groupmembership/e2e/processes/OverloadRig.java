@@ -1,0 +1,168 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.cli.local.LocalCluster;
+import io.groupmembership.cli.local.LocalPorts;
+import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.protocol.tls.ReloadingTls;
+import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+
+/** Three nodes with TLS, the JVM arguments of their image and a CPU quota, a crowd of agents, and bystanders. */
+final class OverloadRig implements Started.Part, AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private static final String NAMESPACE = "/v1/namespaces/default/";
+
+    final Bystanders bystanders;
+    final CrowdProcess crowd;
+    private final LocalCluster nodes;
+    private final Map<String, Integer> healthPorts = new HashMap<>();
+    private final List<CpuQuota> quotas = new ArrayList<>();
+    private final SSLContext trust;
+    private final HttpClient client;
+
+    /** @param agents the root of the build whose agents run */
+    OverloadRig(Path directory, NodeLaunch launch, Path agents) throws Exception {
+        nodes = LocalCluster.create(directory.resolve("cluster"), LocalPorts.free(3), launch);
+        try {
+            nodes.useTls();
+            if (launch.nodeJar().startsWith(Home.PATH)) {
+                for (String node : nodes.nodeIds()) {
+                    healthPorts.put(node, FreePorts.next());
+                }
+            }
+            startNodes();
+            nodes.awaitReady(PATIENCE);
+            Path ca = directory.resolve("cluster/tls/ca.crt");
+            trust = ReloadingTls.of(new TlsFiles(ca, Optional.empty(), Optional.empty()))
+                    .sslContext();
+            client = HttpClient.newBuilder().sslContext(trust).build();
+            String urls = nodes.urls().stream().map(URI::toString).collect(Collectors.joining(","));
+            Path tokens = Files.createDirectory(directory.resolve("tokens"));
+            Path token = Files.writeString(tokens.resolve("bystander"), StandInApiServer.tokenOf("bystander"));
+            bystanders = new Bystanders(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
+            crowd = CrowdProcess.start(
+                    CrowdProcess.agentsOf(agents, urls, ca.toString(), tokens.toString()),
+                    directory.resolve("crowd.log"));
+        } catch (Exception e) {
+            nodes.close();
+            throw e;
+        }
+        Started.add(this);
+    }
+
+    private void startNodes() throws IOException {
+        for (String node : nodes.nodeIds()) {
+            nodes.start(
+                    node,
+                    Stream.ofNullable(healthPorts.get(node))
+                            .map(port -> "-Dgm.health-port=" + port)
+                            .toArray(String[]::new));
+        }
+    }
+
+    List<Long> pids() {
+        return List.copyOf(nodes.pids().values());
+    }
+
+    void limit(int millicores) throws IOException {
+        for (long pid : pids()) {
+            quotas.add(CpuQuota.of(pid, millicores));
+        }
+    }
+
+    /** Kills all nodes, and starts them with this quota. */
+    void restart(int millicores) throws IOException {
+        nodes.close();
+        startNodes();
+        limit(millicores);
+    }
+
+    KubeletProbes probe() {
+        return new KubeletProbes(
+                healthPorts.isEmpty()
+                        ? nodes.urls()
+                        : healthPorts.values().stream()
+                                .map(port -> URI.create("http://127.0.0.1:" + port))
+                                .toList(),
+                trust);
+    }
+
+    /** Moves the lead of the pair. Returns the seconds until the other command runs, at most {@link #PATIENCE}. */
+    double handOver() throws IOException, InterruptedException {
+        byte[] body = ("{\"memberId\":\"" + bystanders.standby() + "\"}").getBytes(StandardCharsets.UTF_8);
+        Optional<ProcessHandle> before = bystanders.pair().currentWriter();
+        Instant begun = Instant.now();
+        boolean accepted = false;
+        while (secondsSince(begun) < PATIENCE.toSeconds()
+                && bystanders.pair().currentWriter().or(() -> before).equals(before)) {
+            accepted = accepted || send(0, "POST", "groups/pair/leaders", body);
+            Thread.sleep(accepted ? 20 : 200);
+        }
+        assertThat(bystanders.pair().crowdedRuns())
+                .as("runs that began beside another")
+                .isEmpty();
+        return secondsSince(begun);
+    }
+
+    /** Returns whether the node has accepted the request. */
+    boolean send(int node, String method, String path, byte[] body) throws InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(nodes.urls().get(node).resolve(NAMESPACE + path))
+                .timeout(Duration.ofSeconds(10))
+                .header("Authorization", "Bearer " + StandInApiServer.tokenOf("rig"))
+                .header("Content-Type", path.startsWith("kv/") ? "application/octet-stream" : "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
+                .build();
+        try {
+            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() < 300;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    static double secondsSince(Instant then) {
+        return Duration.between(then, Instant.now()).toMillis() / 1e3;
+    }
+
+    @Override
+    public void end() {
+        crowd.process().destroyForcibly();
+        bystanders.end();
+        client.shutdownNow();
+        nodes.close();
+        quotas.forEach(CpuQuota::remove);
+    }
+
+    @Override
+    public void close() {
+        end();
+    }
+
+    @Override
+    public String lastWords() {
+        return nodes.nodeIds().stream()
+                .map(node -> FileTail.of(nodes.directory().logFile(node)))
+                .collect(Collectors.joining("\n"));
+    }
+}

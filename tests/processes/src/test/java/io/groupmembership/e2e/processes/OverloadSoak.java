@@ -1,0 +1,333 @@
+package io.groupmembership.e2e.processes;
+
+import static io.groupmembership.e2e.processes.OverloadRig.PATIENCE;
+import static io.groupmembership.e2e.processes.OverloadRig.secondsSince;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.Needs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Measures what other people's load does to leaders, with this build, with 0.3.0 and with etcd. It prints the figures.
+ * It fails if two copies of a command overlap, or if this build does not recover.
+ */
+@ExtendWith(Started.class)
+@Needs({"root", "cc"})
+class OverloadSoak {
+    private static final int LOAD_SECONDS = 35;
+    private static final int MILLICORES = 300;
+
+    /** Nodes that have just started compile for a while. */
+    private static final Duration SETTLING = Duration.ofSeconds(5);
+
+    enum Versions {
+        RELEASED,
+        RELEASED_AGENTS,
+        CURRENT
+    }
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "RELEASED, 100, 5",
+        "RELEASED_AGENTS, 100, 5",
+        "CURRENT, 100, 5",
+        "RELEASED, 100, 50",
+        "RELEASED_AGENTS, 100, 50",
+        "CURRENT, 100, 50",
+        "RELEASED, 300, 50",
+        "CURRENT, 300, 50"
+    })
+    void rollOut(Versions versions, int millicores, int perSecond) throws Exception {
+        try (OverloadRig rig = start(versions, launch(versions), 1_000, millicores)) {
+            measure(
+                    versions,
+                    rig,
+                    millicores + "m, a roll-out of " + perSecond + " a second",
+                    () -> rig.crowd.replace(perSecond, LOAD_SECONDS));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED, 250", "CURRENT, 50", "CURRENT, 250"})
+    void joins(Versions versions, int perSecond) throws Exception {
+        try (OverloadRig rig = start(versions, launch(versions), 1_000, MILLICORES)) {
+            measure(versions, rig, perSecond + " joins a second", () -> rig.crowd.add(perSecond, 20));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "CURRENT"})
+    void largeWrites(Versions versions) throws Exception {
+        byte[] value = new byte[512 * 1024];
+        try (OverloadRig rig = start(versions, launch(versions), 1_000, MILLICORES)) {
+            measure(versions, rig, "32 writers of 512 KiB", () -> {
+                Instant begun = Instant.now();
+                LongAdder written = new LongAdder();
+                try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+                    IntStream.range(0, 32).forEach(writer -> {
+                        var _ = writers.submit(() -> {
+                            while (secondsSince(begun) < LOAD_SECONDS) {
+                                written.add(rig.send(writer % 3, "PUT", "kv/" + writer, value) ? 1 : 0);
+                            }
+                            return writer;
+                        });
+                    });
+                }
+                print("%d values were written", written.sum());
+                return rig.crowd.counts();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "CURRENT"})
+    void slowDisks(Versions versions) throws Exception {
+        NodeLaunch usual = launch(versions);
+        Path disk = directory.resolve("disk");
+        Path java = Files.writeString(
+                directory.resolve("java"),
+                "#!/bin/sh%nLD_PRELOAD='%s' DISK='%s' exec '%s' \"$@\"%n"
+                        .formatted(CLibrary.compile(directory, "disk"), disk, usual.java()));
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        NodeLaunch launch = new NodeLaunch(
+                java, usual.nodeJar(), usual.jvmArguments(), usual.aotCache(), usual.extraJvmArguments());
+        try (OverloadRig rig = start(versions, launch, 1_000, MILLICORES)) {
+            Files.writeString(disk, "100");
+            measure(
+                    versions,
+                    rig,
+                    "syncs of 100 ms, a roll-out of 50 a second",
+                    () -> rig.crowd.replace(50, LOAD_SECONDS));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RELEASED", "CURRENT"})
+    void slowTokenReviews(Versions versions) throws Exception {
+        Path credentials = directory.resolve("credentials");
+        try (StandInApiServer server = new StandInApiServer(credentials)) {
+            server.allowAllAfter(Duration.ZERO);
+            NodeLaunch launch = launch(versions)
+                    .with(
+                            "-Dgm.access=kubernetes",
+                            "-Dgm.kubernetes-url=" + server.url(),
+                            "-Dgm.kubernetes-credentials=" + credentials);
+            try (OverloadRig rig = start(versions, launch, 1_000, MILLICORES)) {
+                server.allowAllAfter(Duration.ofSeconds(1));
+                measure(
+                        versions,
+                        rig,
+                        "token reviews of 1 s, a roll-out of 50 a second",
+                        () -> rig.crowd.replace(50, LOAD_SECONDS));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED, false", "RELEASED_AGENTS, false", "CURRENT, false", "RELEASED, true", "CURRENT, true"})
+    void pause(Versions versions, boolean restarts) throws Exception {
+        try (OverloadRig rig = start(versions, launch(versions), 5_000, MILLICORES)) {
+            pause(rig.pids());
+            if (restarts) {
+                rig.restart(MILLICORES);
+            }
+            try (KubeletProbes probes = rig.probe()) {
+                FutureTask<String> leaders = inBackground(() -> timeUntil(rig.bystanders::allRun));
+                String streams = timeUntilComplete(rig.crowd);
+                print(
+                        "%s, a pause of 15 s%s: leaders run after %s, streams are back after %s; %s",
+                        versions, restarts ? " and a restart" : "", leaders.get(), streams, failures(probes));
+            }
+            assertRecovers(versions, rig);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 50})
+    void etcdRollOut(int perSecond) throws Exception {
+        try (EtcdRig rig = new EtcdRig(directory, System.getProperty("gm.peers"))) {
+            join("etcd", rig.crowd, 1_000, rig.pids());
+            rig.limit(100);
+            CrowdProcess.Counts counts = rig.crowd.replace(perSecond, LOAD_SECONDS);
+            print(
+                    "etcd, 100m, a roll-out of %d a second: %.1f joins a second, all are in %s later, %d sessions lost",
+                    perSecond,
+                    (counts.joins() - 1_000.0) / LOAD_SECONDS,
+                    timeUntilComplete(rig.crowd),
+                    rig.crowd.counts().lostLeases());
+        }
+    }
+
+    @Test
+    void etcdPause() throws Exception {
+        try (EtcdRig rig = new EtcdRig(directory, System.getProperty("gm.peers"))) {
+            join("etcd", rig.crowd, 5_000, rig.pids());
+            rig.limit(MILLICORES);
+            pause(rig.pids());
+            print(
+                    "etcd, a pause of 15 s: all are back after %s, %d sessions lost",
+                    timeUntilComplete(rig.crowd), rig.crowd.counts().lostLeases());
+        }
+    }
+
+    /** With an AOT cache that was trained with TLS, as in the image. It is kept until the node is built again. */
+    private NodeLaunch launch(Versions versions) throws Exception {
+        NodeLaunch pod = DefaultPod.launch(versions == Versions.RELEASED ? Home.ofRelease("e6671448") : Home.PATH);
+        Path cache = pod.nodeJar().resolveSibling("pod.aot");
+        if (cache.toFile().lastModified() < pod.nodeJar().toFile().lastModified()) {
+            Path arguments = Files.write(directory.resolve("node.args"), pod.extraJvmArguments());
+            String java = pod.java().toString();
+            Process training = new ProcessBuilder(
+                            java,
+                            "-Dgm.home=" + Home.PATH,
+                            "-jar",
+                            Home.PATH
+                                    .resolve("cli/bench/target/groupmembership-bench.jar")
+                                    .toString(),
+                            "train",
+                            "cluster",
+                            "--pods",
+                            "--node",
+                            java,
+                            arguments.toString(),
+                            pod.nodeJar().toString(),
+                            cache.toString())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = training.inputReader().readAllAsString();
+            assertThat(training.waitFor()).as(output).isZero();
+        }
+        return new NodeLaunch(
+                pod.java(), pod.nodeJar(), pod.jvmArguments(), Optional.of(cache), pod.extraJvmArguments());
+    }
+
+    private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
+        OverloadRig rig = new OverloadRig(
+                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"));
+        join(versions.name(), rig.crowd, members, rig.pids());
+        rig.handOver();
+        Thread.sleep(SETTLING);
+        rig.limit(millicores);
+        return rig;
+    }
+
+    private static void join(String name, CrowdProcess crowd, int members, List<Long> nodes) throws IOException {
+        crowd.join(1);
+        Instant begun = Instant.now();
+        long cpuMillis = cpuMillis(nodes);
+        assertThat(crowd.join(members - 1).joins()).isEqualTo(members);
+        print(
+                "%s, no quota: %d join in %.1f s, and each costs the nodes %.1f ms",
+                name, members, secondsSince(begun), (cpuMillis(nodes) - cpuMillis) / (double) members);
+    }
+
+    private static long cpuMillis(List<Long> pids) {
+        return pids.stream()
+                .flatMap(pid -> ProcessHandle.of(pid).flatMap(one -> one.info().totalCpuDuration()).stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
+    }
+
+    private static void pause(List<Long> pids) throws InterruptedException {
+        Signal.STOP.to(pids);
+        Thread.sleep(Duration.ofSeconds(15));
+        Signal.CONT.to(pids);
+    }
+
+    /** Hands the lead over again and again while the load runs. */
+    private static void measure(Versions versions, OverloadRig rig, String title, Callable<CrowdProcess.Counts> load)
+            throws Exception {
+        Instant begun = Instant.now();
+        int joins = rig.crowd.counts().joins();
+        AtomicBoolean isOver = new AtomicBoolean();
+        try (KubeletProbes probes = rig.probe()) {
+            FutureTask<List<Double>> handovers = inBackground(() -> {
+                List<Double> seconds = new ArrayList<>();
+                for (Thread.sleep(SETTLING); !isOver.get(); Thread.sleep(SETTLING)) {
+                    seconds.add(rig.handOver());
+                }
+                return seconds.stream().sorted().toList();
+            });
+            double rate = (load.call().joins() - joins) / secondsSince(begun);
+            isOver.set(true);
+            String complete = timeUntilComplete(rig.crowd);
+            print(
+                    "%s, %s: %d of 4 leaders stopped, for up to %.1f s; %d leases lost; handovers %s s; %.1f joins a second, all are in %s later; %s",
+                    versions,
+                    title,
+                    rig.bystanders.stopped(),
+                    rig.bystanders.idleSeconds(begun),
+                    rig.crowd.counts().lostLeases(),
+                    handovers.get(),
+                    rate,
+                    complete,
+                    failures(probes));
+        }
+        assertRecovers(versions, rig);
+    }
+
+    private static void assertRecovers(Versions versions, OverloadRig rig) throws IOException {
+        assertThat(rig.bystanders.pair().crowdedRuns()).isEmpty();
+        if (versions == Versions.CURRENT) {
+            await("all leaders run").atMost(PATIENCE).until(rig.bystanders::allRun);
+        }
+    }
+
+    private static String failures(KubeletProbes probes) {
+        return "failed probes: " + probes.notLive + " of liveness, " + probes.notReady + " of readiness";
+    }
+
+    private static String timeUntilComplete(CrowdProcess crowd) throws Exception {
+        String time = timeUntil(() -> crowd.counts().absent() == 0);
+        int absent = crowd.counts().absent();
+        return absent == 0 ? time : time + " (" + absent + " are missing)";
+    }
+
+    private static String timeUntil(Callable<Boolean> condition) throws Exception {
+        for (Instant begun = Instant.now(); secondsSince(begun) < PATIENCE.toSeconds(); Thread.sleep(500)) {
+            if (condition.call()) {
+                return Math.round(secondsSince(begun)) + " s";
+            }
+        }
+        return "over " + PATIENCE.toSeconds() + " s";
+    }
+
+    private static <T> FutureTask<T> inBackground(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        Thread.ofPlatform().daemon().start(task);
+        return task;
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod")
+    private static void print(String format, Object... arguments) {
+        System.out.println(String.format(Locale.ROOT, format, arguments));
+    }
+}
