@@ -92,11 +92,12 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} lacks processor time, and finds crashes late'
           runbook: docs/alerts.md#groupmembershipnodelate
 
+      # A single node that is cut off counts leases that the others have taken over.
       - alert: GroupMembershipLeasesLapsed
-        expr: increase(gm_leases_lapsed_total[10m]) > 0
+        expr: avg by (gm_cluster) (increase(gm_leases_lapsed_total[10m]) > bool 0) > 0.5
         labels: {severity: critical}
         annotations:
-          summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} did not renew the leases of healthy members, so their work stopped'
+          summary: 'Group membership {{ $labels.gm_cluster }}: most nodes did not renew the leases of healthy members, so their work stopped'
           runbook: docs/alerts.md#groupmembershipleaseslapsed
 
       # A tenth of a large disk is plenty.

@@ -180,19 +180,20 @@ tests:
               summary: 'Group membership shop/demo: node demo-0 lacks processor time, and finds crashes late'
               runbook: docs/alerts.md#groupmembershipnodelate
 
-  - name: leases that a node did not renew
+  - name: leases that one node, and then a second one, did not renew
     interval: 1m
     input_series:
       - {series: 'gm_leases_lapsed_total{gm_cluster="shop/demo", pod="demo-0"}', values: '0x4 330x20'}
       - {series: 'gm_leases_lapsed_total{gm_cluster="shop/demo", pod="demo-1"}', values: '7x25'}
+      - {series: 'gm_leases_lapsed_total{gm_cluster="shop/demo", pod="demo-2"}', values: '0x1 310x23'}
     alert_rule_test:
       - {alertname: GroupMembershipLeasesLapsed, eval_time: 4m}
       - alertname: GroupMembershipLeasesLapsed
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, gm_cluster: shop/demo, pod: demo-0}
+          - exp_labels: {severity: critical, gm_cluster: shop/demo}
             exp_annotations:
-              summary: 'Group membership shop/demo: node demo-0 did not renew the leases of healthy members, so their work stopped'
+              summary: 'Group membership shop/demo: most nodes did not renew the leases of healthy members, so their work stopped'
               runbook: docs/alerts.md#groupmembershipleaseslapsed
       - {alertname: GroupMembershipLeasesLapsed, eval_time: 20m}
 

@@ -37,7 +37,8 @@ public final class MonitorAssignments implements StateListener {
         state.forEachMonitoredBy(
                 slot,
                 (group, member) -> mine.add(
-                        MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())));
+                        MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())
+                                .withWork(hasWork(state, group.group(), member))));
         detector.retainOnly(mine);
         // the changes up to here are unknown
         detector.concerned(

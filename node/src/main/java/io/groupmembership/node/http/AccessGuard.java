@@ -71,7 +71,7 @@ public class AccessGuard {
         }
         if (control.authority().orElseThrow().isBusy()
                 && match.filter(found -> isJoin(attributes(http, found))).isPresent()) {
-            ProblemResponses.send(http, Problems.unavailable("too many tokens are being checked: try again later"));
+            ProblemResponses.send(http, Problems.tooFast("too many tokens are being checked"));
             return;
         }
         CompletableFuture<Verdict> verdict = Credentials.authenticate(

@@ -4,7 +4,7 @@ import io.groupmembership.node.OpenFiles;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.tls.NativeTls;
 import io.groupmembership.node.tls.NodeTls;
-import io.groupmembership.protocol.tls.HelloHint;
+import io.groupmembership.protocol.HelloHint;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

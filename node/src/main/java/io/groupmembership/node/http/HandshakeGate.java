@@ -75,7 +75,7 @@ final class HandshakeGate implements AutoCloseable {
     private volatile int waiting;
     private volatile boolean closed;
 
-    /** @param capacity if more connections wait, the oldest is closed */
+    /** @param capacity if more connections wait, an old one is closed */
     HandshakeGate(int capacity) throws IOException {
         this.capacity = capacity;
         arrivals = new ArrayBlockingQueue<>(capacity);
@@ -128,7 +128,14 @@ final class HandshakeGate implements AutoCloseable {
         arrivals.drainTo(arrived);
         for (Waiting one : arrived) {
             if (byAge.size() == capacity) {
-                drop(byAge.getFirst());
+                boolean mostAreSilent = queue.size() <= capacity / 2;
+                drop(
+                        mostAreSilent
+                                ? byAge.stream()
+                                        .filter(old -> !old.isQueued)
+                                        .findFirst()
+                                        .orElseThrow()
+                                : queue.oldestOfCrowd());
             }
             byAge.add(one);
             read(one.socket.register(selector, SelectionKey.OP_READ, one));

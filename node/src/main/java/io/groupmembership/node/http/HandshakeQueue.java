@@ -1,6 +1,8 @@
 package io.groupmembership.node.http;
 
-import io.groupmembership.protocol.tls.HelloHint;
+import io.groupmembership.protocol.HelloHint;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,18 +19,20 @@ import java.util.concurrent.TimeUnit;
  *   <li>While the node has processor time to spare, a window of handshakes runs at once. It grows as long as that lasts.
  *   <li>If the node was kept waiting for a processor, the window closes for a moment, and then begins again at one.
  *   <li>Each line may always begin one for each 100 ms of processor time that the node uses, and can save up a few.
- *       So no other load keeps it out for good.
+ *       It begins at least one a second, so no other load keeps it out for good.
  * </ol>
  */
 final class HandshakeQueue<T> {
     private static final int MAX_WINDOW = 32;
     private static final int MAX_SAVED = 3;
     private static final long CLOSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LONGEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
     static final long CPU_NANOS_EACH = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final class Line {
         private final SequencedSet<T> waiting = new LinkedHashSet<>();
         private long dueCpuNanos;
+        private long dueNanos;
     }
 
     private final Line newcomers = new Line();
@@ -40,6 +44,7 @@ final class HandshakeQueue<T> {
 
     HandshakeQueue(long nowNanos) {
         opensNanos = nowNanos;
+        turns.forEach(line -> line.dueNanos = nowNanos);
     }
 
     void add(T connection, byte[] hello) {
@@ -49,6 +54,13 @@ final class HandshakeQueue<T> {
 
     void remove(T connection) {
         turns.forEach(line -> line.waiting.remove(connection));
+    }
+
+    /** The one to give up if too many wait: the oldest of the longest line. */
+    T oldestOfCrowd() {
+        return Collections.max(turns, Comparator.comparingInt(line -> line.waiting.size()))
+                .waiting
+                .getFirst();
     }
 
     int size() {
@@ -68,8 +80,10 @@ final class HandshakeQueue<T> {
     Optional<T> next(int running, long nowNanos, long cpuNanos) {
         boolean hasRoom = nowNanos - opensNanos >= 0 && running < window;
         for (Line line : turns) {
-            if (!line.waiting.isEmpty() && (hasRoom || cpuNanos >= line.dueCpuNanos)) {
-                if (!hasRoom) {
+            boolean isPaid = cpuNanos >= line.dueCpuNanos;
+            if (!line.waiting.isEmpty() && (hasRoom || isPaid || nowNanos - line.dueNanos >= 0)) {
+                line.dueNanos = nowNanos + LONGEST_GAP_NANOS;
+                if (!hasRoom && isPaid) {
                     line.dueCpuNanos =
                             Math.max(line.dueCpuNanos, cpuNanos - MAX_SAVED * CPU_NANOS_EACH) + CPU_NANOS_EACH;
                 }

@@ -2,7 +2,7 @@ package io.groupmembership.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.tls.HelloHint;
+import io.groupmembership.protocol.HelloHint;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +20,7 @@ class HandshakeQueueTest {
         queue.add("leader", new byte[1]);
         add("idle", 2, HelloHint.IDLE);
         add("new", 3, HelloHint.NEWCOMER);
+        assertThat(queue.oldestOfCrowd()).isEqualTo("new 0");
         queue.remove("new 2");
 
         assertThat(Stream.generate(() -> queue.next(0, 0, 0).orElse("none")).limit(6))
@@ -36,6 +37,11 @@ class HandshakeQueueTest {
         queue.add("leader", new byte[1]);
         assertThat(admitted(0, 100 * SECOND)).containsExactly("leader");
         assertThat(admitted(0, 100 * SECOND + HandshakeQueue.CPU_NANOS_EACH)).hasSize(1);
+
+        queue.starved(SECOND);
+        assertThat(admitted(SECOND, 100 * SECOND + HandshakeQueue.CPU_NANOS_EACH))
+                .as("without any processor time")
+                .hasSize(1);
     }
 
     @Test

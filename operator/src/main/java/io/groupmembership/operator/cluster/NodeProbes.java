@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
     private static final String SETTING = "GM_HEALTH_PORT";
     private static final String DEFAULT_PORT = "7760";
-    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.([4-9]|[1-9]\\d)\\.\\d+([-@][^/]*)?");
+    private static final Pattern WITH_HEALTH_PORT =
+            Pattern.compile(".*:(0\\.([4-9]|[1-9]\\d)|[1-9]\\.\\d+)\\.\\d+([-@][^/]*)?");
 
     /** What the node needs besides the spec's own environment. */
     List<EnvVar> settings() {

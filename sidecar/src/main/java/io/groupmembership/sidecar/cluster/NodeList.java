@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import io.groupmembership.protocol.tls.HelloHint;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.SavedText;
 import io.groupmembership.protocol.tls.HandshakeFailure;
-import io.groupmembership.protocol.tls.HelloHint;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.TlsException;

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ final class JoinCalls {
     private final GroupPath path;
     private final StatusBoard board;
     private final Map<String, String> metadata;
+    private final AtomicBoolean isRepeating = new AtomicBoolean();
 
     /** When the join was first requested, by two clocks. Its repetitions must have the same body. */
     private long askedNanos;
@@ -86,13 +88,29 @@ final class JoinCalls {
         }
     }
 
-    /** Only the status of the answer counts. Thread-safe. */
+    /** Returns at once, and does nothing while an earlier repetition waits for its answer. Thread-safe. */
     void repeat(Joining.Request join) {
-        try (HttpCall call = nodes.call(nodes.current())) {
+        if (isRepeating.compareAndSet(false, true)) {
+            Thread.ofPlatform().name("repeated-join").daemon().start(() -> {
+                int status = statusOf(join);
+                isRepeating.set(false);
+                board.tell(agent -> {
+                    if (agent.now().instance().equals(join.instance())) {
+                        agent.podApplication().checked(status);
+                    }
+                });
+            });
+        }
+    }
+
+    /** 0 if there is no answer. */
+    private int statusOf(Joining.Request join) {
+        try (HttpCall call = nodes.repeatableCall(nodes.current())) {
             call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_LIMIT, ATTEMPT_LIMIT);
-            board.tell(agent -> agent.podApplication().checked(call.status()));
+            call.bodyOfAtMost(ANSWER_BYTES);
+            return call.status();
         } catch (IOException e) {
-            board.tell(agent -> agent.podApplication().checked(0));
+            return 0;
         }
     }
 

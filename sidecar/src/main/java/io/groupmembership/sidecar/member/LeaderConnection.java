@@ -4,27 +4,38 @@ import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Random;
 
 /** Keeps a connection open while the member leads, so that its handover need not wait for a handshake. */
-record LeaderConnection(NodeList nodes, StatusBoard board) {
+record LeaderConnection(NodeList nodes, StatusBoard board, Backoff backoff) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PERIOD = Duration.ofSeconds(30);
     private static final int ANSWER_BYTES = 4 * 1024;
 
-    /** Waits for the lead, sends a request that needs no right, and waits until another is due. */
+    LeaderConnection(NodeList nodes, StatusBoard board) {
+        this(nodes, board, new Backoff(PERIOD.dividedBy(8), PERIOD.multipliedBy(2), new Random()));
+    }
+
+    /** Waits for the lead, asks whether the node is ready, and waits until it is time to ask again. */
     void refresh() throws InterruptedException {
         board.await(agent -> Optional.of(agent).filter(LeaderConnection::isNeeded));
+        boolean isReady = false;
         try (HttpCall call = nodes.repeatableCall(nodes.current())) {
-            call.send(NodeRequest.get("/q/health/live"), CONNECT_TIMEOUT, TIMEOUT);
+            call.send(NodeRequest.get("/q/health/ready"), CONNECT_TIMEOUT, TIMEOUT);
             call.bodyOfAtMost(ANSWER_BYTES);
+            isReady = call.status() == 200;
         } catch (IOException e) {
             // a handover then opens its own connection
         }
-        board.await(agent -> Optional.of(agent).filter(now -> !isNeeded(now)), PERIOD);
+        if (isReady) {
+            backoff.reset();
+        }
+        board.await(agent -> Optional.of(agent).filter(now -> !isNeeded(now)), isReady ? PERIOD : backoff.next());
     }
 
     private static boolean isNeeded(AgentState agent) {

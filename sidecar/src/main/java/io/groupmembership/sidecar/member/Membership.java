@@ -28,6 +28,8 @@ public final class Membership implements Life.Links {
     /** A group's stream has something at least every 15 seconds. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
 
+    private static final int ANSWER_BYTES = 64 * 1024;
+
     private final NodeList nodes;
     private final GroupPath path;
     private final StatusBoard board;
@@ -63,7 +65,7 @@ public final class Membership implements Life.Links {
 
     @Override
     public void repeat(Joining.Request join) {
-        Thread.ofPlatform().name("look").daemon().start(() -> joins.repeat(join));
+        joins.repeat(join);
     }
 
     /** Runs until the member's life has ended. */
@@ -146,6 +148,10 @@ public final class Membership implements Life.Links {
     private boolean sayGoodbye(HttpCall call, Errand.SayGoodbye errand) {
         try {
             call.send(path.goodbye(errand.request()), GOODBYE_CONNECT_LIMIT, errand.limit());
+            if (call.status() < 300) {
+                // a revocation is followed by a drain, which can then use the same connection
+                call.bodyOfAtMost(ANSWER_BYTES);
+            }
             String why = call.status() < 300
                     ? ""
                     : call.node() + ": " + call.problem().detail();

@@ -120,8 +120,8 @@ public final class NodeCalls {
                     break;
                 }
             }
-            long pauseNanos =
-                    RetryPause.after(rounds, pause(failures), LONGEST_PAUSE).toNanos();
+            long pauseNanos = pause(failures).toNanos()
+                    + RetryPause.after(rounds, PAUSE, LONGEST_PAUSE).toNanos();
             if (!repeats(failures) || System.nanoTime() + pauseNanos - endNanos >= 0) {
                 throw new NotServedException(List.copyOf(failures), mayHaveWritten);
             }
@@ -156,11 +156,11 @@ public final class NodeCalls {
 
     /** What the last response asks for, within limits. */
     private static Duration pause(List<Failure> failures) {
-        Duration pause = PAUSE;
+        Duration pause = Duration.ZERO;
         for (Failure failure : failures) {
             if (failure instanceof Failure.Refused refused) {
                 String seconds = refused.answer().header("Retry-After").orElse("");
-                pause = seconds.matches("[1-9]\\d*") ? LONGEST_PAUSE : PAUSE;
+                pause = seconds.matches("[1-9]\\d*") ? LONGEST_PAUSE : Duration.ZERO;
             }
         }
         return pause;

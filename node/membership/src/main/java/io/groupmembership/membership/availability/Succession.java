@@ -89,16 +89,23 @@ public class Succession {
             done.run();
             return;
         }
-        Member member = standbys.getFirst();
-        Runnable next = () -> takeTokens(group, standbys.subList(1, standbys.size()), done);
-        boolean isUnchanged = log.read(state -> state.member(group, member.memberId())
-                .filter(now -> now.eligibility().equals(member.eligibility()))
-                .isPresent());
-        if (isUnchanged && member.spec().countsSeats() && !member.spec().standsBy()) {
-            log.propose(
-                    amend(group, member, new Command.Amendment.Ready(false), new Command.Amendment.Ready(true)), next);
-        } else {
-            next.run();
+        Set<Member> left = new HashSet<>(standbys);
+        for (Member member : standbys) {
+            Runnable taken = () -> {
+                if (left.remove(member) && left.isEmpty()) {
+                    done.run();
+                }
+            };
+            boolean isUnchanged = log.read(state -> state.member(group, member.memberId())
+                    .filter(now -> now.eligibility().equals(member.eligibility()))
+                    .isPresent());
+            if (isUnchanged && member.spec().countsSeats() && !member.spec().standsBy()) {
+                log.propose(
+                        amend(group, member, new Command.Amendment.Ready(false), new Command.Amendment.Ready(true)),
+                        taken);
+            } else {
+                taken.run();
+            }
         }
     }
 

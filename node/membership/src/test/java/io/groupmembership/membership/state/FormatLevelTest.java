@@ -102,7 +102,7 @@ class FormatLevelTest {
 
     @Test
     void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
-        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(16) + "abcdef");
+        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(17) + "abcdef");
 
         assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98)));
         assertThat(later.allows(FormatLevel.LATEST)).isTrue();

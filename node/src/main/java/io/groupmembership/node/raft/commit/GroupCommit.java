@@ -267,7 +267,7 @@ public final class GroupCommit implements AutoCloseable {
         return new UnderWay(taken, waitingReaders, deadline, !queue.isEmpty());
     }
 
-    /** Takes as many as fit into a batch, by their {@link Precedence}. Both parts keep their order. */
+    /** Takes as many as fit into a batch, by their {@link Precedence}. The batch is in the order of arrival. */
     private List<Waiting> takeRequests() {
         List<Waiting> all = List.copyOf(queue);
         BitSet chosen = new BitSet();

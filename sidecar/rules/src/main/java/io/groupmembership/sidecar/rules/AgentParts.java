@@ -48,7 +48,7 @@ public class AgentParts {
         return new StreamLag(nowNanos);
     }
 
-    /** How long an idle member without a lease stays with a node that has not answered. Nodes let newcomers wait so long. */
+    /** How long an idle member without a lease stays with a node that has not answered. A busy node lets it wait. */
     protected Duration idlePatience() {
         return Duration.ofSeconds(8);
     }

@@ -1,11 +1,11 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Step;
-import io.groupmembership.protocol.tls.HelloHint;
 import io.groupmembership.sidecar.rules.Unreached.Heard;
 import java.time.Duration;
 import java.util.Optional;

@@ -85,7 +85,7 @@ public final class PodApplication {
     /** @param status of the answer to the repeated join; 0 if there was none */
     public void checked(int status) {
         isUndecided = status == 0 || status >= 500;
-        needsCheck = isUndecided;
+        needsCheck = isUndecided || status == 429;
         agent.agenda.changed();
     }
 

@@ -20,7 +20,11 @@ class OverloadIT {
             rig.crowd.join(100);
             rig.limit(300);
             try (KubeletProbes probes = rig.probe()) {
-                rig.crowd.add(100, 5);
+                do {
+                    assertThat(rig.crowd.add(150, 2).joins())
+                            .as("joins before any had to wait")
+                            .isLessThan(3_000);
+                } while (!rig.handshakesWait());
                 rig.handOver();
                 await("all newcomers are in")
                         .atMost(OverloadRig.PATIENCE.multipliedBy(2))

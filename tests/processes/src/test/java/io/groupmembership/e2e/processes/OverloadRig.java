@@ -126,6 +126,17 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         return secondsSince(begun);
     }
 
+    boolean handshakesWait() throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(nodes.urls().getFirst().resolve("/q/metrics"))
+                .timeout(PATIENCE)
+                .build();
+        return client.send(request, HttpResponse.BodyHandlers.ofLines())
+                        .body()
+                        .filter(line -> line.matches("gm_tls_handshakes_waiting [1-9].*"))
+                        .count()
+                > 0;
+    }
+
     /** Returns whether the node has accepted the request. */
     boolean send(int node, String method, String path, byte[] body) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(nodes.urls().get(node).resolve(NAMESPACE + path))

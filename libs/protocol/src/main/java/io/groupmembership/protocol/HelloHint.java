@@ -1,4 +1,4 @@
-package io.groupmembership.protocol.tls;
+package io.groupmembership.protocol;
 
 import java.nio.charset.StandardCharsets;
 
