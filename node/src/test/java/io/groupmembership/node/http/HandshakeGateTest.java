@@ -59,7 +59,8 @@ class HandshakeGateTest {
         Socket client =
                 new Socket(InetAddress.getLoopbackAddress(), listener.socket().getLocalPort());
         Channel accepted = new NioSocketChannel(listener.accept());
-        open.addAll(List.of(client, accepted.unsafe()::closeForcibly));
+        open.add(client);
+        open.add(accepted.unsafe()::closeForcibly);
         client.getOutputStream().write(hello.getBytes(StandardCharsets.US_ASCII));
         if (givesUp) {
             client.close();

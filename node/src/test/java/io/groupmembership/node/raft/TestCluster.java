@@ -240,6 +240,11 @@ public final class TestCluster implements AutoCloseable {
         }
 
         @Override
+        public Optional<Integer> healthPort() {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<String> machine() {
             return Optional.empty();
         }
