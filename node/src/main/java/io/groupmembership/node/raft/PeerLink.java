@@ -4,6 +4,7 @@ import io.groupmembership.membership.format.PeerMessageCodec;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.commit.BatchSender;
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
 import io.groupmembership.node.raft.ratis.Reconnection;
 import java.io.IOException;
 import java.util.List;
@@ -112,15 +113,17 @@ final class PeerLink {
         } catch (RuntimeException e) {
             sent = CompletableFuture.failedFuture(e);
         }
-        var _ = sent.thenRun(() -> reconnection.messageAnswered(peer, sentNanos));
-        var _ = sent.copy().orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((reply, failure) -> {
-            count.decrementAndGet();
-            if (failure != null) {
-                LOG.debug("a message did not reach {}", peer, failure);
-                reconnection.failed(peer, sentNanos, BatchSender.causeOf(failure));
-            } else if (!reply.isSuccess()) {
-                LOG.debug("{} refused a message", peer, reply.getException());
-            }
-        });
+        var _ = sent.thenRun(() -> reconnection.answered(peer));
+        var _ = sent.copy()
+                .orTimeout(ATTEMPT_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
+                .whenComplete((reply, failure) -> {
+                    count.decrementAndGet();
+                    if (failure != null) {
+                        LOG.debug("a message did not reach {}", peer, failure);
+                        reconnection.failed(peer, sentNanos, BatchSender.causeOf(failure));
+                    } else if (!reply.isSuccess()) {
+                        LOG.debug("{} refused a message", peer, reply.getException());
+                    }
+                });
     }
 }

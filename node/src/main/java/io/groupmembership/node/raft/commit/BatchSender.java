@@ -1,6 +1,7 @@
 package io.groupmembership.node.raft.commit;
 
 import io.groupmembership.node.raft.ratis.DirectRequests;
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
 import io.groupmembership.node.raft.ratis.Reconnection;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.io.IOException;
@@ -113,21 +114,22 @@ public final class BatchSender implements AutoCloseable {
         });
         CompletableFuture<RaftClientReply> inTime = sent.copy();
         underWay.put(callId, new Attempt(leader, inTime));
-        var _ = inTime.orTimeout(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((answer, failure) -> {
-            underWay.remove(callId);
-            if (failure == null && answer.isSuccess()) {
-                return;
-            }
-            if (failure != null) {
-                LOG.debug("a batch did not reach {}", leader, failure);
-                if (!leader.equals(division.getId()) && !(causeOf(failure) instanceof SupersededException)) {
-                    reconnection.failed(leader, sentNanos, causeOf(failure));
-                }
-            } else {
-                LOG.debug("{} refused a batch", leader, answer.getException());
-            }
-            retry(batch, wanted, reply);
-        });
+        var _ = inTime.orTimeout(ATTEMPT_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
+                .whenComplete((answer, failure) -> {
+                    underWay.remove(callId);
+                    if (failure == null && answer.isSuccess()) {
+                        return;
+                    }
+                    if (failure != null) {
+                        LOG.debug("a batch did not reach {}", leader, failure);
+                        if (!leader.equals(division.getId()) && !(causeOf(failure) instanceof SupersededException)) {
+                            reconnection.failed(leader, sentNanos, causeOf(failure));
+                        }
+                    } else {
+                        LOG.debug("{} refused a batch", leader, answer.getException());
+                    }
+                    retry(batch, wanted, reply);
+                });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.progress;
 
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
 import io.groupmembership.protocol.api.RaftState;
 import java.time.Duration;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class Watchdog implements AutoCloseable {
     private volatile boolean fitToLead = true;
     private volatile Optional<RaftState.Stall> stall = Optional.empty();
     private long gaveWayInTerm = -1;
+    private int timeoutFactor = 1;
 
     /** @param stepDown ends this node's term as the leader; must return at once */
     public void start(RaftServer.Division division, Runnable stepDown) {
@@ -44,8 +46,10 @@ public final class Watchdog implements AutoCloseable {
 
     private void run(RaftServer.Division division, Runnable stepDown) {
         Stalls stalls = new Stalls(System.nanoTime());
+        Slowdown slowdown = new Slowdown(System.nanoTime());
         try {
             while (!closed) {
+                stretchTimeouts(division, slowdown.woke(System.nanoTime()));
                 try {
                     look(division, stalls, stepDown);
                 } catch (IllegalStateException e) {
@@ -85,6 +89,18 @@ public final class Watchdog implements AutoCloseable {
             stepDown.run();
             warn("this node gives up the lead: "
                     + stalls.unfit().map(Part::reason).orElse("its disk is much slower than those of the other nodes"));
+        }
+    }
+
+    private void stretchTimeouts(RaftServer.Division division, int factor) {
+        if (factor != timeoutFactor) {
+            timeoutFactor = factor;
+            ElectionTimeout.stretch(division, factor);
+            warn(
+                    factor == 1
+                            ? "this node has enough processor time again"
+                            : "this node lacks processor time, so it waits up to " + factor
+                                    + " times as long for the others");
         }
     }
 

@@ -8,8 +8,7 @@ import java.time.Duration;
  *
  * <ol>
  *   <li>A connection that reports an error is replaced.
- *   <li>If a request is late, the connection is replaced only if nothing else has been answered since. The
- *       silence must also have lasted five times as long as recent messages took, up to four seconds.
+ *   <li>If a request is late, the connection is replaced only if nothing else has been answered since.
  *   <li>A new connection has four seconds for its first answer, because setting it up takes several round trips.
  *   <li>Requests that were sent before the connection was opened don't count: they may report the end of the old one.
  * </ol>
@@ -20,15 +19,10 @@ final class ConnectionLife {
 
     private static final long FIRST_ANSWER_NANOS = Duration.ofSeconds(4).toNanos();
 
-    private static final int SILENT_ROUND_TRIPS = 5;
-
     private long openedNanos;
     private boolean replaced;
     private boolean answered;
     private long answeredNanos;
-
-    /** The longest recent round trip of a message. */
-    private long roundTripNanos;
 
     /** @param openedNanos when the first request was sent */
     ConnectionLife(long openedNanos) {
@@ -40,16 +34,9 @@ final class ConnectionLife {
         answeredNanos = nowNanos;
     }
 
-    void messageTook(long nanos) {
-        roundTripNanos = Math.max(nanos, roundTripNanos / 8 * 7);
-    }
-
     /** Returns whether to replace the connection after a request that was not answered in time. */
     boolean late(long sentNanos, long nowNanos) {
-        long patienceNanos = Math.min(SILENT_ROUND_TRIPS * roundTripNanos, FIRST_ANSWER_NANOS);
-        boolean silent = answered
-                ? answeredNanos - sentNanos < 0 && nowNanos - answeredNanos >= patienceNanos
-                : nowNanos - openedNanos >= FIRST_ANSWER_NANOS;
+        boolean silent = answered ? answeredNanos - sentNanos < 0 : nowNanos - openedNanos >= FIRST_ANSWER_NANOS;
         return silent && broken(sentNanos, nowNanos);
     }
 

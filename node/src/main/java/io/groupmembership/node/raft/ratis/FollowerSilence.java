@@ -16,6 +16,7 @@ final class FollowerSilence {
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long LONGEST_STUCK_NANOS = 8 * STUCK_NANOS;
 
+    private int factor = 1;
     private long connectedNanos;
     private long progress;
     private long progressNanos;
@@ -28,13 +29,18 @@ final class FollowerSilence {
         progressNanos = nowNanos;
     }
 
+    /** A node that lacks processor time waits so many times as long, because its handshakes take seconds. */
+    void stretch(int newFactor) {
+        factor = newFactor;
+    }
+
     /**
      * @param silence the time since the follower's last answer, on either connection
      * @param done changes whenever the follower stores an entry, or takes a part of a snapshot
      * @param behind whether the follower lacks an entry
      */
     boolean needsNewConnections(Duration silence, long done, boolean behind, long nowNanos) {
-        boolean silent = silence.compareTo(SILENT) > 0;
+        boolean silent = silence.compareTo(SILENT.multipliedBy(factor)) > 0;
         if (done != progress || !behind || silent) {
             progress = done;
             progressNanos = nowNanos;
@@ -45,7 +51,7 @@ final class FollowerSilence {
             progressNanos = nowNanos;
             patienceNanos = Math.min(2 * patienceNanos, LONGEST_STUCK_NANOS);
         }
-        if (stuck || (silent && nowNanos - connectedNanos > BETWEEN_CONNECTIONS_NANOS)) {
+        if (stuck || (silent && nowNanos - connectedNanos > factor * BETWEEN_CONNECTIONS_NANOS)) {
             connectedNanos = nowNanos;
             return true;
         }

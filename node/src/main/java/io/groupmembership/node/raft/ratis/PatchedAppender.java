@@ -161,6 +161,7 @@ final class PatchedAppender extends GrpcLogAppender {
         FollowerSilence silence = new FollowerSilence(System.nanoTime());
         try {
             while (isRunning()) {
+                silence.stretch(ElectionTimeout.factor(getServer()));
                 long stored = getFollower().getMatchIndex();
                 if (silence.needsNewConnections(
                         Duration.ofMillis(getFollower().getLastRpcResponseTime().elapsedTimeMs()),

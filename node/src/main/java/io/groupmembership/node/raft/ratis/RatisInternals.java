@@ -19,6 +19,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,9 @@ final class RatisInternals {
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
     private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
+
+    private static final Field LONGEST_TIMEOUT =
+            field(method("DivisionPropertiesImpl", "maxRpcTimeout").getDeclaringClass(), "rpcTimeoutMax");
 
     private RatisInternals() {}
 
@@ -108,6 +112,14 @@ final class RatisInternals {
     /** Deletes the closed segments up to an entry, however few entries remain. */
     static void purge(RaftLog log, long index) {
         call(PURGE, log, index);
+    }
+
+    static void setLongestTimeout(RaftServer.Division division, TimeDuration timeout) {
+        try {
+            LONGEST_TIMEOUT.set(division.properties(), timeout);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(LONGEST_TIMEOUT + " can't be written", e);
+        }
     }
 
     static AwaitToRun cacheEviction(RaftLog log) {

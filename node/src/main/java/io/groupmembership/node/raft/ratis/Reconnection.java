@@ -2,7 +2,6 @@ package io.groupmembership.node.raft.ratis;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,12 +23,6 @@ public final class Reconnection {
     public synchronized void answered(RaftPeerId peer) {
         long now = System.nanoTime();
         connections.computeIfAbsent(peer, _ -> new ConnectionLife(now)).answered(now);
-    }
-
-    /** The same for a message. It waits for no disk, so its time shows how busy the nodes are. */
-    public synchronized void messageAnswered(RaftPeerId peer, long sentNanos) {
-        answered(peer);
-        Objects.requireNonNull(connections.get(peer)).messageTook(System.nanoTime() - sentNanos);
     }
 
     /**

@@ -19,14 +19,6 @@ class ConnectionLifeTest {
     }
 
     @Test
-    void busyNodesWaitLongerBeforeTheyPayForAHandshake() {
-        connection.answered(10 * SECOND);
-        connection.messageTook(2 * SECOND);
-        assertThat(LongStream.rangeClosed(12, 15).filter(now -> connection.late((now - 1) * SECOND, now * SECOND)))
-                .containsExactly(14L);
-    }
-
-    @Test
     void aSlowConnectionStaysWhileItAnswers() {
         for (long now = 1; now < 60; now++) {
             connection.answered(now * SECOND);
