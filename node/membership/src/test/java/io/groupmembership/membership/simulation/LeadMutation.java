@@ -6,6 +6,7 @@ import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StreamLag;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -118,6 +119,12 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                                 return 0;
                             }
                         };
+                    }
+                }),
+                new LeadMutation("an idle member reconnects like a leader", "idle storm", 18, new Parts() {
+                    @Override
+                    Duration idlePatience(Duration usual) {
+                        return Duration.ZERO;
                     }
                 }),
                 new LeadMutation("a stream that lags is kept", NO_LEADER, new Parts() {

@@ -12,7 +12,6 @@ import io.groupmembership.membership.simulation.ReleasedRules.Rule;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -59,23 +58,17 @@ class LivenessMutationTest {
                 new LeadMutation(
                         "a goodbye is given up after 5 s",
                         "no work: the holder has ended",
-                        76,
+                        644,
                         new ReleasedRules(Rule.GIVES_UP_ITS_GOODBYE)),
                 new LeadMutation(
                         "a longer policy moves deadlines back",
                         "needless stop",
                         926,
                         new ReleasedRules(Rule.MOVES_DEADLINES_BACK)),
-                new LeadMutation("the supervisor gives up early", "no work: the holder has ended", 76, new Parts() {
+                new LeadMutation("the supervisor gives up early", "no work: the holder has ended", 644, new Parts() {
                     @Override
                     Outliver.Mistake outliverMistake() {
                         return Outliver.Mistake.GIVES_UP_EARLY;
-                    }
-                }),
-                new LeadMutation("an idle member reconnects like a leader", "idle storm", 1, new Parts() {
-                    @Override
-                    Duration idlePatience(Duration usual) {
-                        return Duration.ZERO;
                     }
                 }),
                 new LeadMutation(
@@ -107,7 +100,7 @@ class LivenessMutationTest {
                 }),
                 new LeadMutation("an unavailable member preempts", "bad plan: the lead", 105, new ProbesNobody()),
                 new LeadMutation("shards move without a probe", "bad plan: shard", 11, new ProbesNobody()),
-                new LeadMutation("nobody is passed over", "bad handover: the lead", 654, new ProbesNobody()),
+                new LeadMutation("nobody is passed over", "bad handover: the lead", 706, new ProbesNobody()),
                 new LeadMutation(
                         "a stalled member goes although nobody is better off",
                         "needless removal",
