@@ -13,6 +13,7 @@ import io.groupmembership.node.raft.ProcessEnd;
 import io.groupmembership.node.raft.storage.StoppedVolume;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainText;
+import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import io.quarkus.runtime.Quarkus;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +119,7 @@ public final class Main {
         if (clusterFile.isPresent()) {
             NodeIdentity identity = NodeIdentity.load(nodeId, Path.of(clusterFile.get()), dataDirectory);
             checkPlainText(tls, identity.bind());
+            healthPort.ifPresent(port -> checkHealthPort(port, identity.self()));
             DataLock.take(dataDirectory);
             return identity;
         }
@@ -126,6 +129,8 @@ public final class Main {
         int basePort = setting("gm.base-port")
                 .map(text -> port("gm.base-port", text, NodePorts.MIN_BASE, NodePorts.MAX_BASE))
                 .orElse(NodePorts.DEFAULT_BASE);
+        healthPort.ifPresent(
+                port -> checkHealthPort(port, NodePorts.ofBase(basePort).of(nodeId, nodeId, host)));
         Volume.prepare(dataDirectory);
         DataLock.take(dataDirectory);
         Volume volume = Volume.open(dataDirectory, nodeId);
@@ -136,6 +141,14 @@ public final class Main {
         }
         volume = ForcedRecovery.finish(NodeIdentity.ofVolume(dataDirectory, volume, host, bind, basePort));
         return NodeIdentity.ofVolume(dataDirectory, volume, host, bind, basePort);
+    }
+
+    private static void checkHealthPort(int port, ClusterFile.Node self) {
+        if (List.of(self.httpPort(), self.peerPort(), self.clientPort(), self.adminPort(), self.raftAdminPort())
+                .contains(port)) {
+            throw new IdentityException(
+                    "gm.health-port must differ from the node's other ports, but " + port + " is one of them");
+        }
     }
 
     private static void checkPlainText(NodeTls tls, String bind) {

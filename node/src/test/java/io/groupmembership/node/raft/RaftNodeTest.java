@@ -2,6 +2,7 @@ package io.groupmembership.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
@@ -15,6 +16,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.node.raft.replica.UnavailableException;
@@ -94,6 +96,19 @@ class RaftNodeTest {
                 await(cluster.node(nodeId).barrier());
                 assertThat(members(cluster.node(nodeId))).containsExactly("of-node-1", "of-node-2", "of-node-3");
             }
+        }
+    }
+
+    @Test
+    void theElectionTimeoutOfARunningServerCanBeStretched() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+            var division = cluster.node("node-1").division().orElseThrow();
+            int shortest = division.properties().minRpcTimeoutMs();
+
+            ElectionTimeout.stretch(division, 4);
+
+            assertThat(division.properties().maxRpcTimeoutMs()).isEqualTo(8 * shortest);
+            assertThat(division.properties().minRpcTimeoutMs()).isEqualTo(shortest);
         }
     }
 

@@ -19,6 +19,7 @@ final class Slowdown {
     private long wokeNanos;
     private long windowNanos;
     private long starvedNanos;
+    private int wakeUps;
     private int lateWakeUps;
     private int factor = 1;
 
@@ -30,15 +31,18 @@ final class Slowdown {
     /** Returns the factor. */
     int woke(long nowNanos) {
         lateWakeUps += nowNanos - wokeNanos >= LATE_NANOS ? 1 : 0;
+        wakeUps++;
         wokeNanos = nowNanos;
         if (nowNanos - windowNanos >= WINDOW_NANOS) {
-            if (lateWakeUps >= OFTEN) {
+            // only a few long delays fit into a window
+            if (lateWakeUps >= OFTEN || (lateWakeUps > 1 && 3 * lateWakeUps >= wakeUps)) {
                 starvedNanos = nowNanos;
                 factor = Math.min(2 * factor, MAX_FACTOR);
             } else if (nowNanos - starvedNanos >= RESET_NANOS) {
                 factor = 1;
             }
             windowNanos = nowNanos;
+            wakeUps = 0;
             lateWakeUps = 0;
         }
         return factor;

@@ -14,6 +14,7 @@ class SlowdownTest {
     @Test
     void aStarvedNodeWaitsLongerUpToALimitAndOnlyWhileThatLasts() {
         assertThat(factors(100, 300)).containsExactly(1, 2, 4);
+        assertThat(factors(30, 1_000)).containsExactly(4);
         assertThat(factors(130, 100)).containsExactly(4, 1);
     }
 
