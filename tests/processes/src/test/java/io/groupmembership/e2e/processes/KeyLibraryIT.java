@@ -15,6 +15,8 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Path;
@@ -125,8 +127,10 @@ class KeyLibraryIT {
 
     @Test
     void aCallEndsAtItsLimitIfNoNodeAnswers() throws Exception {
-        try (Listener mute = new Listener()) {
-            KeyValues keys = KeyValues.ofNodes(List.of(URI.create("http://" + mute.address())), "default")
+        // the kernel accepts the connection, and nobody reads from it
+        try (ServerSocket mute = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
+            KeyValues keys = KeyValues.ofNodes(
+                            List.of(URI.create("http://127.0.0.1:" + mute.getLocalPort())), "default")
                     .withTimeout(Duration.ofMillis(500));
 
             assertThatThrownBy(() -> keys.put("a", ONE))

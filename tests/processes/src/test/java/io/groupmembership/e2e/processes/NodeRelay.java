@@ -1,8 +1,10 @@
 package io.groupmembership.e2e.processes;
 
 import io.groupmembership.e2e.client.Started;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -11,9 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /** Stands between an agent and a node. It can silence the open connections, and deliver a request again later. */
 final class NodeRelay implements Started.Part {
+    /** An agent sends several requests on one connection. */
+    private static final Pattern REQUEST_START = Pattern.compile("(?=(GET|POST|DELETE) /)");
+
     private final ServerSocket listening = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
     private final URI node;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
@@ -55,17 +61,18 @@ final class NodeRelay implements Started.Part {
         return connections.stream().mapToLong(one -> one.receivedBytes.get()).sum();
     }
 
-    /** Sends the first request that contains this text again, and returns the node's response. */
+    /** Sends the first request that contains this text again, and returns the status line of the response. */
     String repeat(String text) throws IOException {
         String request = connections.stream()
-                .map(connection -> connection.request)
+                .flatMap(connection -> REQUEST_START.splitAsStream(connection.request))
                 .filter(one -> one.contains(text))
                 .findFirst()
                 .orElseThrow();
         try (Socket socket = new Socket(node.getHost(), node.getPort())) {
             socket.setSoTimeout((int) ProcessCluster.LIMIT.toMillis());
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
         }
     }
 
