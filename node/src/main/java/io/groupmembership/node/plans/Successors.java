@@ -54,11 +54,20 @@ public class Successors implements Succession.Log, AutoCloseable {
                 // not on this class's thread: the goodbyes of a roll-out would fill its queue
                 .orElseGet(() -> CompletableFuture.supplyAsync(() -> read(mustWait), Thread::startVirtualThread));
         CompletableFuture<Void> ready = new CompletableFuture<>();
+        Runnable done = () -> ready.complete(null);
+        Runnable prepare = () -> {
+            // the lead may have moved while this task waited
+            if (read(mustWait)) {
+                succession.beforeHandover(group, !isByKey, done);
+            } else {
+                done.run();
+            }
+        };
         var _ = leads.thenAccept(waits -> {
             if (waits) {
-                run(rules -> rules.beforeHandover(group, !isByKey, () -> ready.complete(null)));
+                thread.execute(prepare);
             } else {
-                ready.complete(null);
+                done.run();
             }
         });
         return ready.completeOnTimeout(null, HANDOVER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
