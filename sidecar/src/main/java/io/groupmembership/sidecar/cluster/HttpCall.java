@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpCall implements Closeable {
     private static final int MAX_HEADERS = 100;
+    private static final int MAX_SKIPPED_BYTES = 64 * 1024;
     private static final int MAX_LINE_BYTES = 8 * 1024;
 
     /** Resolves a name to addresses. */
@@ -331,6 +332,11 @@ public final class HttpCall implements Closeable {
     /** The response's body as it arrives. */
     public InputStream body() {
         return body;
+    }
+
+    /** Reads a short body to its end, so that the connection can serve another request. */
+    public void skipBody() throws IOException {
+        bodyOfAtMost(MAX_SKIPPED_BYTES);
     }
 
     /** The whole body. Fails if it is too large. */

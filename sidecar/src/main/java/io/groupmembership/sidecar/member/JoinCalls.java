@@ -107,7 +107,7 @@ final class JoinCalls {
     private int statusOf(Joining.Request join) {
         try (HttpCall call = nodes.repeatableCall(nodes.current())) {
             call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_LIMIT, ATTEMPT_LIMIT);
-            call.bodyOfAtMost(ANSWER_BYTES);
+            call.skipBody();
             return call.status();
         } catch (IOException e) {
             return 0;

@@ -19,8 +19,6 @@ final class LeadCalls {
     /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-    private static final int ANSWER_BYTES = 64 * 1024;
-
     private final NodeList nodes;
     private final GroupPath path;
     private final StatusBoard board;
@@ -94,7 +92,7 @@ final class LeadCalls {
             if (call.status() >= 500) {
                 throw new IOException(call.problem().detail());
             }
-            call.bodyOfAtMost(ANSWER_BYTES);
+            call.skipBody();
             return call.status();
         }
     }

@@ -15,7 +15,6 @@ record LeaderConnection(NodeList nodes, StatusBoard board, Backoff backoff) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PERIOD = Duration.ofSeconds(30);
-    private static final int ANSWER_BYTES = 4 * 1024;
 
     LeaderConnection(NodeList nodes, StatusBoard board) {
         this(nodes, board, new Backoff(PERIOD.dividedBy(8), PERIOD.multipliedBy(2), new Random()));
@@ -27,7 +26,7 @@ record LeaderConnection(NodeList nodes, StatusBoard board, Backoff backoff) {
         boolean isReady = false;
         try (HttpCall call = nodes.repeatableCall(nodes.current())) {
             call.send(NodeRequest.get("/q/health/ready"), CONNECT_TIMEOUT, TIMEOUT);
-            call.bodyOfAtMost(ANSWER_BYTES);
+            call.skipBody();
             isReady = call.status() == 200;
         } catch (IOException e) {
             // a handover then opens its own connection

@@ -28,8 +28,6 @@ public final class Membership implements Life.Links {
     /** A group's stream has something at least every 15 seconds. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
 
-    private static final int ANSWER_BYTES = 64 * 1024;
-
     private final NodeList nodes;
     private final GroupPath path;
     private final StatusBoard board;
@@ -150,7 +148,7 @@ public final class Membership implements Life.Links {
             call.send(path.goodbye(errand.request()), GOODBYE_CONNECT_LIMIT, errand.limit());
             if (call.status() < 300) {
                 // a revocation is followed by a drain, which can then use the same connection
-                call.bodyOfAtMost(ANSWER_BYTES);
+                call.skipBody();
             }
             String why = call.status() < 300
                     ? ""

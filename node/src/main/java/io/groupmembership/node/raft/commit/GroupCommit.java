@@ -270,28 +270,26 @@ public final class GroupCommit implements AutoCloseable {
     /** Takes as many as fit into a batch, by their {@link Precedence}. The batch is in the order of arrival. */
     private List<Waiting> takeRequests() {
         List<Waiting> all = List.copyOf(queue);
-        BitSet chosen = new BitSet();
-        if (all.size() <= MAX_REQUESTS && queuedBytes <= MAX_BYTES) {
-            chosen.set(0, all.size());
-        } else {
-            BitSet first = Precedence.first(
-                    all.stream().map(one -> one.request.command()).toList());
-            IntStream rest = IntStream.range(0, all.size()).filter(i -> !first.get(i));
-            int bytes = 0;
-            for (int i :
-                    IntStream.concat(first.stream(), rest).limit(MAX_REQUESTS).toArray()) {
-                bytes += all.get(i).bytes;
-                if (i > 0 && bytes > MAX_BYTES) {
-                    break;
-                }
-                chosen.set(i);
-            }
-        }
-        List<Waiting> taken = chosen.stream().mapToObj(all::get).toList();
         queue.clear();
+        if (all.size() <= MAX_REQUESTS && queuedBytes <= MAX_BYTES) {
+            queuedBytes = 0;
+            return all;
+        }
+        BitSet first =
+                Precedence.first(all.stream().map(one -> one.request.command()).toList());
+        IntStream rest = IntStream.range(0, all.size()).filter(i -> !first.get(i));
+        BitSet chosen = new BitSet();
+        int bytes = 0;
+        for (int i : IntStream.concat(first.stream(), rest).limit(MAX_REQUESTS).toArray()) {
+            if (i > 0 && bytes + all.get(i).bytes > MAX_BYTES) {
+                break;
+            }
+            bytes += all.get(i).bytes;
+            chosen.set(i);
+        }
+        queuedBytes -= bytes;
         IntStream.range(0, all.size()).filter(i -> !chosen.get(i)).forEach(i -> queue.add(all.get(i)));
-        taken.forEach(waiting -> queuedBytes -= waiting.bytes);
-        return taken;
+        return chosen.stream().mapToObj(all::get).toList();
     }
 
     private Waiting dequeue() {

@@ -23,7 +23,6 @@ public final class Watchdog implements AutoCloseable {
     private volatile boolean fitToLead = true;
     private volatile Optional<RaftState.Stall> stall = Optional.empty();
     private long gaveWayInTerm = -1;
-    private int timeoutFactor = 1;
 
     /** @param stepDown ends this node's term as the leader; must return at once */
     public void start(RaftServer.Division division, Runnable stepDown) {
@@ -93,8 +92,7 @@ public final class Watchdog implements AutoCloseable {
     }
 
     private void stretchTimeouts(RaftServer.Division division, int factor) {
-        if (factor != timeoutFactor) {
-            timeoutFactor = factor;
+        if (factor != ElectionTimeout.factor(division)) {
             ElectionTimeout.stretch(division, factor);
             warn(
                     factor == 1
