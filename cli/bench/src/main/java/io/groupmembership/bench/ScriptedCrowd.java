@@ -22,10 +22,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE [TOKEN_DIRECTORY]}. With the jars of an
+ * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY}. With the jars of an
  * earlier release first on the class path, they are that release's agents.
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
@@ -54,11 +53,10 @@ public final class ScriptedCrowd {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<ServerUrl> urls = ServerUrls.parseEach(arguments[0], false);
         TlsFiles trust = new TlsFiles(Path.of(arguments[1]), Optional.empty(), Optional.empty());
-        Optional<Path> tokens = Stream.of(arguments).skip(2).findFirst().map(Path::of);
+        Path tokens = Path.of(arguments[2]);
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(URI.create(arguments[0].split(",", 2)[0]))) {
-            ScriptedCrowd crowd =
-                    new ScriptedCrowd(id -> nodes(urls, trust, tokens.map(all -> all.resolve(id))), heartbeats);
+            ScriptedCrowd crowd = new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats);
             for (String line = IO.readln(); line != null; line = IO.readln()) {
                 String[] words = line.split(" ", -1);
                 IO.println(
@@ -67,12 +65,10 @@ public final class ScriptedCrowd {
         }
     }
 
-    private static NodeList nodes(List<ServerUrl> urls, TlsFiles trust, Optional<Path> token) {
+    private static NodeList nodes(List<ServerUrl> urls, TlsFiles trust, Path token) {
         try {
-            if (token.isPresent()) {
-                Files.writeString(token.get(), "x." + token.get().getFileName() + ".x");
-            }
-            return new NodeList(urls, NodeTransport.of(Optional.of(trust), token, _ -> {}), new Random());
+            Files.writeString(token, "x." + token.getFileName() + ".x");
+            return new NodeList(urls, NodeTransport.of(Optional.of(trust), Optional.of(token), _ -> {}), new Random());
         } catch (IOException | TlsException e) {
             throw new IllegalStateException(e);
         }

@@ -6,14 +6,25 @@ import io.groupmembership.e2e.client.Nodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A cgroup that holds one process to a share of a core, as the limit of a container does. It needs root. */
 record CpuQuota(Path directory) {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
     private static final boolean VERSION_2 = Files.exists(ROOT.resolve("cgroup.controllers"));
 
+    /** Gives each process a quota of its own. */
+    static List<CpuQuota> ofEach(List<Long> pids, int millicores) throws IOException {
+        List<CpuQuota> quotas = new ArrayList<>();
+        for (long pid : pids) {
+            quotas.add(of(pid, millicores));
+        }
+        return quotas;
+    }
+
     /** The weight is high, so that the process gets its share beside the load that runs on the same machine. */
-    static CpuQuota of(long pid, int millicores) throws IOException {
+    private static CpuQuota of(long pid, int millicores) throws IOException {
         Path directory = Files.createDirectory((VERSION_2 ? ROOT : ROOT.resolve("cpu")).resolve("gm-test-" + pid));
         // microseconds in each period of 100 ms
         Files.writeString(

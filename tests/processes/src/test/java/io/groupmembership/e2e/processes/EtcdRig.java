@@ -61,9 +61,7 @@ final class EtcdRig implements AutoCloseable {
     }
 
     void limit(int millicores) throws IOException {
-        for (long pid : pids()) {
-            quotas.add(CpuQuota.of(pid, millicores));
-        }
+        quotas.addAll(CpuQuota.ofEach(pids(), millicores));
     }
 
     @Override

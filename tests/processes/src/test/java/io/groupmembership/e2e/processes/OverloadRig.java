@@ -87,9 +87,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
     }
 
     void limit(int millicores) throws IOException {
-        for (long pid : pids()) {
-            quotas.add(CpuQuota.of(pid, millicores));
-        }
+        quotas.addAll(CpuQuota.ofEach(pids(), millicores));
     }
 
     /** Kills all nodes, and starts them with this quota. */

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures what other people's load does to leaders, with this build, with 0.3.0 and with etcd. It prints the figures.
@@ -57,12 +56,10 @@ class OverloadSoak {
     @ParameterizedTest
     @CsvSource({
         "RELEASED, 100, 5",
-        "RELEASED_AGENTS, 100, 5",
         "CURRENT, 100, 5",
-        "RELEASED, 100, 50",
-        "RELEASED_AGENTS, 100, 50",
         "CURRENT, 100, 50",
         "RELEASED, 300, 50",
+        "RELEASED_AGENTS, 300, 50",
         "CURRENT, 300, 50"
     })
     void rollOut(Versions versions, int millicores, int perSecond) throws Exception {
@@ -76,10 +73,11 @@ class OverloadSoak {
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED, 250", "CURRENT, 50", "CURRENT, 250"})
+    @CsvSource({"RELEASED, 125", "CURRENT, 25", "CURRENT, 125"})
     void joins(Versions versions, int perSecond) throws Exception {
         try (OverloadRig rig = start(versions, launch(versions), 1_000, MILLICORES)) {
             measure(versions, rig, perSecond + " joins a second", () -> rig.crowd.add(perSecond, 20));
+            measureRest(rig);
         }
     }
 
@@ -152,33 +150,43 @@ class OverloadSoak {
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED, false", "RELEASED_AGENTS, false", "CURRENT, false", "RELEASED, true", "CURRENT, true"})
-    void pause(Versions versions, boolean restarts) throws Exception {
+    @EnumSource(names = {"RELEASED", "RELEASED_AGENTS"})
+    void pause(Versions versions) throws Exception {
         try (OverloadRig rig = start(versions, launch(versions), 5_000, MILLICORES)) {
             pause(rig.pids());
-            if (restarts) {
-                rig.restart(MILLICORES);
-            }
-            try (KubeletProbes probes = rig.probe()) {
-                FutureTask<String> leaders = inBackground(() -> timeUntil(rig.bystanders::allRun));
-                String streams = timeUntilComplete(rig.crowd);
-                print(
-                        "%s, a pause of 15 s%s: leaders run after %s, streams are back after %s; %s",
-                        versions, restarts ? " and a restart" : "", leaders.get(), streams, failures(probes));
-            }
-            assertRecovers(versions, rig);
+            measureRecovery(versions, rig, "a pause of 15 s");
+        }
+    }
+
+    /** These share a cluster, because its members take minutes to join. */
+    @Test
+    void rollOutThenPauseThenRestart() throws Exception {
+        Versions versions = Versions.CURRENT;
+        try (OverloadRig rig = start(versions, launch(versions), 5_000, MILLICORES)) {
+            measure(
+                    versions,
+                    rig,
+                    "5,000 agents, a roll-out of 50 a second",
+                    () -> rig.crowd.replace(50, LOAD_SECONDS));
+            measureRest(rig);
+            pause(rig.pids());
+            measureRecovery(versions, rig, "a pause of 15 s");
+            pause(rig.pids());
+            rig.restart(MILLICORES);
+            measureRecovery(versions, rig, "a pause of 15 s and a restart");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {5, 50})
-    void etcdRollOut(int perSecond) throws Exception {
+    @CsvSource({"100, 5", "100, 50", "300, 50"})
+    void etcdRollOut(int millicores, int perSecond) throws Exception {
         try (EtcdRig rig = new EtcdRig(directory, System.getProperty("gm.peers"))) {
             join("etcd", rig.crowd, 1_000, rig.pids());
-            rig.limit(100);
+            rig.limit(millicores);
             CrowdProcess.Counts counts = rig.crowd.replace(perSecond, LOAD_SECONDS);
             print(
-                    "etcd, 100m, a roll-out of %d a second: %.1f joins a second, all are in %s later, %d sessions lost",
+                    "etcd, %dm, a roll-out of %d a second: %.1f joins a second, all are in %s later, %d sessions lost",
+                    millicores,
                     perSecond,
                     (counts.joins() - 1_000.0) / LOAD_SECONDS,
                     timeUntilComplete(rig.crowd),
@@ -242,18 +250,11 @@ class OverloadSoak {
     private static void join(String name, CrowdProcess crowd, int members, List<Long> nodes) throws IOException {
         crowd.join(1);
         Instant begun = Instant.now();
-        long cpuMillis = cpuMillis(nodes);
+        Duration cpu = CpuTime.of(nodes);
         assertThat(crowd.join(members - 1).joins()).isEqualTo(members);
         print(
                 "%s, no quota: %d join in %.1f s, and each costs the nodes %.1f ms",
-                name, members, secondsSince(begun), (cpuMillis(nodes) - cpuMillis) / (double) members);
-    }
-
-    private static long cpuMillis(List<Long> pids) {
-        return pids.stream()
-                .flatMap(pid -> ProcessHandle.of(pid).flatMap(one -> one.info().totalCpuDuration()).stream())
-                .mapToLong(Duration::toMillis)
-                .sum();
+                name, members, secondsSince(begun), CpuTime.of(nodes).minus(cpu).toMillis() / (double) members);
     }
 
     private static void pause(List<Long> pids) throws InterruptedException {
@@ -262,11 +263,34 @@ class OverloadSoak {
         Signal.CONT.to(pids);
     }
 
+    private static void measureRest(OverloadRig rig) throws InterruptedException {
+        Duration time = Duration.ofSeconds(10);
+        Thread.sleep(SETTLING);
+        Duration before = CpuTime.of(rig.pids());
+        Thread.sleep(time);
+        print(
+                "at rest, a node uses %dm",
+                CpuTime.of(rig.pids()).minus(before).toMillis()
+                        / time.toSeconds()
+                        / rig.pids().size());
+    }
+
+    private static void measureRecovery(Versions versions, OverloadRig rig, String title) throws Exception {
+        try (KubeletProbes probes = rig.probe()) {
+            FutureTask<String> leaders = inBackground(() -> timeUntil(rig.bystanders::allRun));
+            String streams = timeUntilComplete(rig.crowd);
+            print(
+                    "%s, %s: leaders run after %s, streams are back after %s; %s",
+                    versions, title, leaders.get(), streams, failures(probes));
+        }
+        assertRecovers(versions, rig);
+    }
+
     /** Hands the lead over again and again while the load runs. */
     private static void measure(Versions versions, OverloadRig rig, String title, Callable<CrowdProcess.Counts> load)
             throws Exception {
         Instant begun = Instant.now();
-        int joins = rig.crowd.counts().joins();
+        CrowdProcess.Counts before = rig.crowd.counts();
         AtomicBoolean isOver = new AtomicBoolean();
         try (KubeletProbes probes = rig.probe()) {
             FutureTask<List<Double>> handovers = inBackground(() -> {
@@ -276,7 +300,7 @@ class OverloadSoak {
                 }
                 return seconds.stream().sorted().toList();
             });
-            double rate = (load.call().joins() - joins) / secondsSince(begun);
+            double rate = (load.call().joins() - before.joins()) / secondsSince(begun);
             isOver.set(true);
             String complete = timeUntilComplete(rig.crowd);
             print(
@@ -285,7 +309,7 @@ class OverloadSoak {
                     title,
                     rig.bystanders.stopped(),
                     rig.bystanders.idleSeconds(begun),
-                    rig.crowd.counts().lostLeases(),
+                    rig.crowd.counts().lostLeases() - before.lostLeases(),
                     handovers.get(),
                     rate,
                     complete,

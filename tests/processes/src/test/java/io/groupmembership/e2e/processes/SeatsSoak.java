@@ -63,8 +63,8 @@ class SeatsSoak {
         long fences = count("fenced");
         long removals = count("removed");
         int usualFences = fleet.fencings();
-        Duration ofNodes = cpu(nodes);
-        Duration ofAgents = cpu(members);
+        Duration ofNodes = CpuTime.of(nodes);
+        Duration ofAgents = CpuTime.of(members);
 
         try {
             Thread.sleep(TIME);
@@ -81,8 +81,8 @@ class SeatsSoak {
                 count("fenced") - fences,
                 count("removed") - removals,
                 fleet.fencings() - usualFences,
-                100.0 * cpu(nodes).minus(ofNodes).toMillis() / TIME.toMillis() / nodes.size(),
-                100.0 * cpu(members).minus(ofAgents).toMillis() / TIME.toMillis() / AGENTS);
+                100.0 * CpuTime.of(nodes).minus(ofNodes).toMillis() / TIME.toMillis() / nodes.size(),
+                100.0 * CpuTime.of(members).minus(ofAgents).toMillis() / TIME.toMillis() / AGENTS);
         assertThat(count("removed")).isEqualTo(removals);
         assertThat(usual.view().path("view").asLong()).isEqualTo(view);
     }
@@ -93,15 +93,5 @@ class SeatsSoak {
             count += agent.states().stream().filter(state::equals).count();
         }
         return count;
-    }
-
-    private static Duration cpu(List<Long> pids) {
-        return pids.stream()
-                .map(pid -> ProcessHandle.of(pid)
-                        .orElseThrow()
-                        .info()
-                        .totalCpuDuration()
-                        .orElseThrow())
-                .reduce(Duration.ZERO, Duration::plus);
     }
 }
