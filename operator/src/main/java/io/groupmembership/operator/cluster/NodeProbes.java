@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
     private static final String SETTING = "GM_HEALTH_PORT";
     private static final String DEFAULT_PORT = "7760";
-    private static final Pattern WITH_HEALTH_PORT =
-            Pattern.compile(".*:(0\\.([4-9]|[1-9]\\d)|[1-9]\\.\\d+)\\.\\d+([-@][^/]*)?");
+
+    /** Only versions that exist: any other may be a user's own tag for an old image. */
+    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.4\\.\\d+([-@][^/]*)?");
 
     /** What the node needs besides the spec's own environment. */
     List<EnvVar> settings() {
