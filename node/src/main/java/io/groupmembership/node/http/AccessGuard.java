@@ -13,6 +13,7 @@ import io.groupmembership.node.access.Pods.Pod;
 import io.groupmembership.node.access.SecondRight;
 import io.groupmembership.node.access.SelfRule;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
@@ -69,7 +70,9 @@ public class AccessGuard {
             http.next();
             return;
         }
+        // a member repeats its join to have its pod checked, and a handover may depend on that
         if (control.authority().orElseThrow().isBusy()
+                && !http.request().headers().contains(RequestProof.HEADER)
                 && match.filter(found -> isJoin(attributes(http, found))).isPresent()) {
             ProblemResponses.send(http, Problems.tooFast("too many tokens are being checked"));
             return;

@@ -1,0 +1,71 @@
+package io.groupmembership.e2e.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.e2e.client.NodeApi;
+import io.groupmembership.e2e.client.Nodes;
+import io.groupmembership.e2e.client.Started;
+import io.groupmembership.protocol.heartbeat.RequestProof;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** While a node waits for many token reviews, it keeps the remaining ones for members. */
+@Tag("long")
+@ExtendWith(Started.class)
+class BusyTokenReviewsIT {
+    private static final String GROUP = "/v1/namespaces/default/groups/g";
+
+    /** Over three quarters of the calls that a node makes at once, but not all. */
+    private static final int READERS = 56;
+
+    @Test
+    void newcomersWaitButMembersMayRepeatTheirJoins(@TempDir Path directory) throws Exception {
+        Path credentials = directory.resolve("credentials");
+        try (StandInApiServer server = new StandInApiServer(credentials);
+                ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            NodeApi node = ProcessCluster.create(
+                            directory.resolve("cluster"),
+                            "-Dgm.access=kubernetes",
+                            "-Dgm.kubernetes-url=" + server.url(),
+                            "-Dgm.kubernetes-credentials=" + credentials)
+                    .startAll(Duration.ofMinutes(3))
+                    .apis()
+                    .getFirst();
+            server.allowAllAfter(Duration.ofSeconds(1));
+            for (int i = 0; i < READERS; i++) {
+                var _ = readers.submit(() -> {
+                    while (!readers.isShutdown()) {
+                        node.get(
+                                GROUP,
+                                "Authorization",
+                                "Bearer "
+                                        + StandInApiServer.tokenOf(
+                                                UUID.randomUUID().toString()));
+                    }
+                    return node;
+                });
+            }
+
+            await().atMost(Nodes.LIMIT).until(() -> join(node).text().contains("too many tokens are being checked"));
+            for (int i = 0; i < 10; i++) {
+                assertThat(join(node, RequestProof.HEADER, "any").status())
+                        .as("a join that is let through to authentication")
+                        .isEqualTo(401);
+            }
+        }
+    }
+
+    private static NodeApi.Answer join(NodeApi node, String... headers) throws IOException, InterruptedException {
+        return node.post(GROUP + "/members", Map.of("memberId", "a"), headers);
+    }
+}
