@@ -8,6 +8,7 @@ import io.groupmembership.node.access.Pods;
 import io.groupmembership.node.detection.LeaderLoop;
 import io.groupmembership.node.detection.MonitorAssignments;
 import io.groupmembership.node.detection.PeerMessenger;
+import io.groupmembership.node.http.Connections;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.monitor.HeartbeatDetector;
 import io.groupmembership.node.monitor.MemberKeys;
@@ -88,7 +89,7 @@ public class NodeProcess {
         this.settings = settings;
     }
 
-    void start(@Observes @Priority(LAST) StartupEvent event) throws IOException {
+    void start(@Observes @Priority(LAST) StartupEvent event, Connections connections) throws IOException {
         PlainText.warning(tls.isOn(), identity.bind(), settings.insecure()).ifPresent(LOG::warn);
         OpenFiles files = OpenFiles.ofThisProcess();
         if (files.streams() < settings.maxWatchers()) {
@@ -116,6 +117,7 @@ public class NodeProcess {
                 new HeartbeatDetector.Setting(nodeId, timing, keys, CLOCK::nanos, networks));
         detector = opened;
         talking.setDetector(opened);
+        connections.setRenewalCheck(() -> opened.stats().isRenewalLate());
         leading.setProber(member -> opened.probe(member, LeaderLoop.RETURNS));
         raft.addListener(new MonitorAssignments(nodeId, raft, opened));
         EvictionCauses causes =

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -57,6 +58,7 @@ public final class Connections {
     private final Optional<HandshakeGate> gate;
     private final Port clients;
     private final Port administrators = new Port(MAX_OF_ADMINISTRATORS, new Quota(BYTES_OF_ADMINISTRATORS));
+    private volatile BooleanSupplier isRenewalLate = () -> false;
 
     Connections(HttpMemory memory, SlowReaders slowReaders, NodeTls tls, NodeIdentity identity) throws IOException {
         this.slowReaders = slowReaders;
@@ -66,8 +68,14 @@ public final class Connections {
                 new Port(Math.min(MAX_OF_CLIENTS, OpenFiles.ofThisProcess().ofClients()), memory.connections());
         this.nativeTls = tls.reloading().flatMap(NativeTls::ifAvailable);
         this.gate = tls.isOn()
-                ? Optional.of(new HandshakeGate(Math.clamp(clients.most / 8, 1, MAX_AT_GATE)))
+                ? Optional.of(new HandshakeGate(
+                        Math.clamp(clients.most / 8, 1, MAX_AT_GATE), () -> isRenewalLate.getAsBoolean()))
                 : Optional.empty();
+    }
+
+    /** Sets what tells that the node is late with its own lease. It must not wait. */
+    public void setRenewalCheck(BooleanSupplier isLate) {
+        isRenewalLate = isLate;
     }
 
     public int waitingHandshakes() {

@@ -21,10 +21,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Holds new TLS connections until the {@link HandshakeQueue} lets them begin. It has a thread of its own, which reads
- * their first bytes. So a client that is silent or gives up costs no handshake, and nothing here waits for a client.
+ * their first bytes. So a client that is silent, slow or gone costs no handshake, and nothing here waits for a client.
  * The thread also tells when the node lacks processor time: it then wakes up late.
  */
 final class HandshakeGate implements AutoCloseable {
@@ -38,6 +39,11 @@ final class HandshakeGate implements AutoCloseable {
 
     /** An agent's ClientHello is smaller. The socket keeps the rest of a larger one. */
     private static final int HELLO_BYTES = 2 * 1024;
+
+    /** The header of a record has its type, a version and its length. */
+    private static final int RECORD_HEADER_BYTES = 5;
+
+    private static final byte HANDSHAKE_RECORD = 22;
 
     /** Begins the handshake of a connection. */
     interface Entry {
@@ -60,12 +66,20 @@ final class HandshakeGate implements AutoCloseable {
             this.entry = entry;
         }
 
+        /** Whether the first TLS record has arrived, as far as it fits. Anything other than TLS is refused later. */
+        boolean isComplete() {
+            int received = hello.position();
+            int expected = RECORD_HEADER_BYTES + Short.toUnsignedInt(hello.getShort(RECORD_HEADER_BYTES - Short.BYTES));
+            return received > 0 && (hello.get(0) != HANDSHAKE_RECORD || received >= Math.min(expected, HELLO_BYTES));
+        }
+
         byte[] received() {
             return Arrays.copyOf(hello.array(), hello.position());
         }
     }
 
     private final int capacity;
+    private final BooleanSupplier isRenewalLate;
     private final BlockingQueue<Waiting> arrivals;
     private final Selector selector = Selector.open();
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -75,8 +89,12 @@ final class HandshakeGate implements AutoCloseable {
     private volatile int waiting;
     private volatile boolean closed;
 
-    /** @param capacity if more connections wait, an old one is closed */
-    HandshakeGate(int capacity) throws IOException {
+    /**
+     * @param capacity if more connections wait, an old one is closed
+     * @param isRenewalLate whether the node is late with its own lease; must not wait
+     */
+    HandshakeGate(int capacity, BooleanSupplier isRenewalLate) throws IOException {
+        this.isRenewalLate = isRenewalLate;
         this.capacity = capacity;
         arrivals = new ArrayBlockingQueue<>(capacity);
         Thread.ofPlatform().name("handshake-gate").daemon().start(this::run);
@@ -154,7 +172,7 @@ final class HandshakeGate implements AutoCloseable {
         }
         if (count < 0) {
             drop(one);
-        } else if (one.hello.position() > 0 && !one.isQueued) {
+        } else if (one.isComplete() && !one.isQueued) {
             one.isQueued = true;
             queue.add(one, one.received());
         }
@@ -165,7 +183,8 @@ final class HandshakeGate implements AutoCloseable {
 
     private void admit(long nowNanos) {
         while (queue.size() > 0) {
-            Optional<Waiting> next = queue.next(running.get(), nowNanos, system.getProcessCpuTime());
+            Optional<Waiting> next =
+                    queue.next(running.get(), nowNanos, system.getProcessCpuTime(), isRenewalLate.getAsBoolean());
             if (next.isEmpty()) {
                 break;
             }

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>If the node was kept waiting for a processor, the window closes for a moment, and then begins again at one.
  *   <li>Each line may always begin one for each 100 ms of processor time that the node uses, and can save up a few.
  *       It begins at least one a second, so no other load keeps it out for good.
+ *   <li>But while the node is late with its own lease, that allowance is one in five seconds for newcomers and for idle
+ *       members. What they go on to ask would cost the processor time that the lease needs.
  * </ol>
  */
 final class HandshakeQueue<T> {
@@ -27,12 +29,13 @@ final class HandshakeQueue<T> {
     private static final int MAX_SAVED = 3;
     private static final long CLOSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LONGEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long YIELDING_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
     static final long CPU_NANOS_EACH = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final class Line {
         private final SequencedSet<T> waiting = new LinkedHashSet<>();
         private long dueCpuNanos;
-        private long dueNanos;
+        private long lastNanos;
     }
 
     private final Line newcomers = new Line();
@@ -44,7 +47,7 @@ final class HandshakeQueue<T> {
 
     HandshakeQueue(long nowNanos) {
         opensNanos = nowNanos;
-        turns.forEach(line -> line.dueNanos = nowNanos);
+        turns.forEach(line -> line.lastNanos = nowNanos - LONGEST_GAP_NANOS);
     }
 
     void add(T connection, byte[] hello) {
@@ -76,13 +79,16 @@ final class HandshakeQueue<T> {
     /**
      * @param running the handshakes that have begun, and whose first message the node has not answered yet
      * @param cpuNanos the processor time that the node has used so far
+     * @param isRenewalLate whether the node is late with its own lease
      */
-    Optional<T> next(int running, long nowNanos, long cpuNanos) {
+    Optional<T> next(int running, long nowNanos, long cpuNanos, boolean isRenewalLate) {
         boolean hasRoom = nowNanos - opensNanos >= 0 && running < window;
         for (Line line : turns) {
-            boolean isPaid = cpuNanos >= line.dueCpuNanos;
-            if (!line.waiting.isEmpty() && (hasRoom || isPaid || nowNanos - line.dueNanos >= 0)) {
-                line.dueNanos = nowNanos + LONGEST_GAP_NANOS;
+            boolean yields = isRenewalLate && !line.equals(others);
+            boolean isDue = nowNanos - line.lastNanos >= (yields ? YIELDING_GAP_NANOS : LONGEST_GAP_NANOS);
+            boolean isPaid = !yields && cpuNanos >= line.dueCpuNanos;
+            if (!line.waiting.isEmpty() && (hasRoom || isPaid || isDue)) {
+                line.lastNanos = nowNanos;
                 if (!hasRoom && isPaid) {
                     line.dueCpuNanos =
                             Math.max(line.dueCpuNanos, cpuNanos - MAX_SAVED * CPU_NANOS_EACH) + CPU_NANOS_EACH;

@@ -64,9 +64,13 @@ public final class HeartbeatDetector implements FailureDetector {
     /** How late the loop may see what does not wake it up, such as a resolved name. */
     private static final long IDLE_MILLIS = 100;
 
-    /** How long a node with many members collects findings. A message for each pass would crowd out its beats. */
-    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /**
+     * For how many ticks a node with many members collects findings: 50 ms. A message for each pass would crowd out its
+     * beats. Only ticks in which the loop has run count, so a node that lacks processor time sends fewer messages.
+     */
+    private static final int TICKS_PER_MESSAGE = 6;
 
+    private static final long HALF_LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(ClusterTiming.NODE_LEASE_MILLIS / 2);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     /**
@@ -127,7 +131,8 @@ public final class HeartbeatDetector implements FailureDetector {
     private boolean workLeft;
     private boolean heard;
     private long nextBeatNanos;
-    private long toldNanos;
+    private long tickEndNanos;
+    private int ticksSinceMessage;
     private volatile boolean beating = true;
 
     /** Whether the loop may sleep for longer than a tick, so that changes must wake it. */
@@ -153,7 +158,7 @@ public final class HeartbeatDetector implements FailureDetector {
         // slightly more often than the leader's ticks, so that each tick has a beat of this node
         beatNanos = TimeUnit.MILLISECONDS.toNanos(setting.timing().tickMillis() * 9 / 10);
         nextBeatNanos = clock.getAsLong();
-        toldNanos = nextBeatNanos;
+
         localAddress = udp.localAddress();
         acks = udp.register(selector);
         hosts = new HostResolver(tuning.lookup());
@@ -431,8 +436,12 @@ public final class HeartbeatDetector implements FailureDetector {
             heartbeats.tellOfSeats(listener);
             probing.tellOfAvailability(listener);
             boolean beats = beating && nowNanos - nextBeatNanos >= 0;
-            if (beats || timers.areFew() || nowNanos - toldNanos >= TELL_NANOS) {
-                toldNanos = nowNanos;
+            if (Timers.tickEndNanos(nowNanos) != tickEndNanos) {
+                tickEndNanos = Timers.tickEndNanos(nowNanos);
+                ticksSinceMessage++;
+            }
+            if (beats || timers.areFew() || ticksSinceMessage >= TICKS_PER_MESSAGE) {
+                ticksSinceMessage = 0;
                 heartbeats.tell(listener);
                 probing.tell(listener);
             }
@@ -464,6 +473,7 @@ public final class HeartbeatDetector implements FailureDetector {
                 connections.waiting(),
                 hosts.failures(),
                 heartbeats.monitor().isLeaseHeld(clock.getAsLong()),
+                !heartbeats.monitor().isLeaseHeld(clock.getAsLong() + HALF_LEASE_NANOS),
                 running);
     }
 }

@@ -77,6 +77,7 @@ final class LoopMeter {
             int waitingConnections,
             long lookupFailures,
             boolean holdsLease,
+            boolean isRenewalLate,
             boolean runs) {
         return new MonitorStats(
                 monitored,
@@ -101,6 +102,7 @@ final class LoopMeter {
                 maxLagMillis(),
                 lapsedLeases,
                 holdsLease,
+                isRenewalLate,
                 runs);
     }
 }

@@ -25,6 +25,7 @@ package io.groupmembership.node.monitor;
  * @param maxLoopLagMillis the longest delay of a ping in the last 5 to 10 seconds
  * @param lapsedLeases leases that expired although their members had missed no heartbeat
  * @param holdsLease whether this node may renew leases
+ * @param isRenewalLate whether less than half of this node's own lease is left
  * @param running false once the loop has ended
  */
 public record MonitorStats(
@@ -50,4 +51,5 @@ public record MonitorStats(
         long maxLoopLagMillis,
         long lapsedLeases,
         boolean holdsLease,
+        boolean isRenewalLate,
         boolean running) {}

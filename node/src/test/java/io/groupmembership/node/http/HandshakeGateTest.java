@@ -24,7 +24,7 @@ class HandshakeGateTest {
 
     private final ServerSocketChannel listener =
             ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    private final HandshakeGate gate = new HandshakeGate(CAPACITY);
+    private final HandshakeGate gate = new HandshakeGate(CAPACITY, () -> false);
     private final List<String> entered = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> open = new ArrayList<>(List.of(listener, gate));
 
@@ -46,6 +46,17 @@ class HandshakeGateTest {
             assertThat(silent.isOpen()).isTrue();
         }
         assertThat(entered).containsOnly("hello");
+    }
+
+    @Test
+    void aClientGetsNoTurnBeforeItsFirstRecordIsComplete() throws IOException {
+        String record = "\026\003\001\000\005hello";
+        connect(record.substring(0, 1), false);
+        connect(record.substring(0, 9), false);
+        connect(record, false);
+
+        await().until(() -> entered.contains(record) && gate.waiting() == 0);
+        assertThat(entered).containsExactly(record);
     }
 
     @Test

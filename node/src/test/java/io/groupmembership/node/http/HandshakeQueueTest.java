@@ -14,6 +14,7 @@ class HandshakeQueueTest {
     private static final long SECOND = 1_000_000_000;
 
     private final HandshakeQueue<String> queue = new HandshakeQueue<>(0);
+    private boolean isRenewalLate;
 
     @Test
     void linesTakeTurnsAndTheNewestOfEachComesFirst() {
@@ -23,7 +24,8 @@ class HandshakeQueueTest {
         assertThat(queue.oldestOfCrowd()).isEqualTo("new 0");
         queue.remove("new 2");
 
-        assertThat(Stream.generate(() -> queue.next(0, 0, 0).orElse("none")).limit(6))
+        assertThat(Stream.generate(() -> queue.next(0, 0, 0, false).orElse("none"))
+                        .limit(6))
                 .containsExactly("leader", "idle 1", "new 1", "idle 0", "new 0", "none");
     }
 
@@ -41,6 +43,22 @@ class HandshakeQueueTest {
         queue.starved(SECOND);
         assertThat(admitted(SECOND, 100 * SECOND + HandshakeQueue.CPU_NANOS_EACH))
                 .as("without any processor time")
+                .hasSize(1);
+    }
+
+    @Test
+    void crowdsYieldWhileAStarvedNodeIsLateWithItsLease() {
+        add("new", 10, HelloHint.NEWCOMER);
+        add("idle", 10, HelloHint.IDLE);
+        queue.add("leader", new byte[1]);
+        isRenewalLate = true;
+
+        queue.starved(2 * SECOND);
+        assertThat(admitted(2 * SECOND, 100 * SECOND)).containsExactly("leader");
+        queue.starved(5 * SECOND);
+        assertThat(admitted(5 * SECOND, 200 * SECOND)).containsExactly("idle 9", "new 9");
+        assertThat(admitted(6 * SECOND, 200 * SECOND))
+                .as("with processor time to spare")
                 .hasSize(1);
     }
 
@@ -67,7 +85,7 @@ class HandshakeQueueTest {
     /** The handshakes that begin before any has ended. */
     private List<String> admitted(long nowNanos, long cpuNanos) {
         return IntStream.range(0, 1_000)
-                .mapToObj(running -> queue.next(running, nowNanos, cpuNanos))
+                .mapToObj(running -> queue.next(running, nowNanos, cpuNanos, isRenewalLate))
                 .takeWhile(Optional::isPresent)
                 .map(Optional::get)
                 .toList();
