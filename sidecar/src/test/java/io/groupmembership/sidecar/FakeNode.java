@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile boolean streamed;
     private volatile boolean quiet;
     public final List<Seen> seen = new CopyOnWriteArrayList<>();
+    private volatile Duration amendTime = Duration.ZERO;
     private volatile Answer view = Answer.of(200, "{}");
     private volatile boolean closed;
 
@@ -85,6 +87,10 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode onAmend(Answer answer) {
         amends.add(answer);
         return this;
+    }
+
+    public void amendAfter(Duration time) {
+        amendTime = time;
     }
 
     public FakeNode onLeave(Answer answer) {
@@ -198,6 +204,7 @@ public final class FakeNode implements AutoCloseable {
         BlockingQueue<String> mine = events;
         seen.add(request);
         try {
+            Thread.sleep(isAmendment(request) ? amendTime : Duration.ZERO);
             switch (request.method()) {
                 case "POST" ->
                     answer(

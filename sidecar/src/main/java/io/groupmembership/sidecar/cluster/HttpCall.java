@@ -61,6 +61,7 @@ public final class HttpCall implements Closeable {
     private Optional<SpareConnection.Open> reusable = Optional.empty();
 
     private volatile boolean wasConnected;
+    private boolean wasResent;
     private final Map<String, String> headers = new HashMap<>();
     private int status;
     private InputStream body = InputStream.nullInputStream();
@@ -109,6 +110,11 @@ public final class HttpCall implements Closeable {
         return wasConnected;
     }
 
+    /** Whether the request was sent twice. A refusal then does not prove that it had no effect. */
+    public boolean wasResent() {
+        return wasResent;
+    }
+
     private synchronized LimitedSocket current() {
         return socket;
     }
@@ -141,6 +147,7 @@ public final class HttpCall implements Closeable {
                 if (endNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1)) {
                     throw e;
                 }
+                wasResent = true;
             }
         }
         LimitedSocket connection = connect(connectLimit, endNanos);
@@ -163,8 +170,8 @@ public final class HttpCall implements Closeable {
             throw transport.explained(e);
         }
         body = bodyOf(in);
-        // after a refusal, a load balancer should choose a node again
-        boolean staysOpen = status < 300 && !"close".equalsIgnoreCase(headers.get("connection"));
+        // after a refusal, a load balancer should choose a node again, unless the request has only come too early
+        boolean staysOpen = (status < 300 || status == 425) && !"close".equalsIgnoreCase(headers.get("connection"));
         synchronized (this) {
             reusable = spare.filter(_ -> staysOpen).map(_ -> connection);
         }

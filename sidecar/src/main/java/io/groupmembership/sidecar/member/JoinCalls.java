@@ -82,6 +82,9 @@ final class JoinCalls {
                 return false;
             }
             Problem problem = ClusterJson.problem(status, answer);
+            if (call.wasResent()) {
+                return board.apply(_ -> joining.unanswered(node + ": " + problem.detail(), true));
+            }
             return board.apply(_ -> joining.refused(node, status, call.retryAfter(), problem, remoteNodes(call)));
         } catch (IOException e) {
             return board.apply(_ -> joining.unanswered(ErrorLines.describe(call, e), call.wasConnected()));

@@ -16,8 +16,6 @@ import java.util.UUID;
 /** Sends the requests that let the next member lead: those of the {@link Candidacy}, and late goodbyes. */
 final class LeadCalls {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    /** Short, because nobody leads meanwhile, and a repeated request does no harm. */
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
     private final NodeList nodes;
     private final GroupPath path;
@@ -88,7 +86,10 @@ final class LeadCalls {
 
     private int status(ServerUrl node, NodeRequest request) throws IOException {
         try (HttpCall call = nodes.repeatableCall(node)) {
-            call.send(request, CONNECT_LIMIT, ANSWER_LIMIT);
+            call.send(
+                    request,
+                    CONNECT_LIMIT,
+                    board.apply(agent -> agent.life().lead().timeout()));
             if (call.status() >= 500) {
                 throw new IOException(call.problem().detail());
             }

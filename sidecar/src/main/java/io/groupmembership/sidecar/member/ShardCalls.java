@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardCalls implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
     private static final Duration HEAD_LIMIT = Duration.ofSeconds(10);
     /** Nodes send something every five seconds. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(12);
@@ -103,7 +103,7 @@ final class ShardCalls implements AutoCloseable {
             call.send(
                     new NodeRequest("POST", path.shards(report.incarnation()), List.of(), body),
                     CONNECT_LIMIT,
-                    ANSWER_LIMIT);
+                    board.apply(agent -> agent.shards().reports().timeout()));
             expect(call, 204);
             return Optional.empty();
         } catch (IOException e) {

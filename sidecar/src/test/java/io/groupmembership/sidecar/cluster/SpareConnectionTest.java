@@ -57,6 +57,7 @@ class SpareConnectionTest {
 
     @Test
     void callsShareOneConnection() throws IOException {
+        call(425, 2);
         call(201, 2);
         call(200, 2);
         call(200, 2);
@@ -84,15 +85,17 @@ class SpareConnectionTest {
         call(200, 2);
         server.stop(0);
         server = serve(port, connections);
-        call(200, 2);
+        assertThat(call(200, 2).wasResent()).isTrue();
+        assertThat(call(200, 2).wasResent()).isFalse();
         assertThat(connections).hasSize(2);
     }
 
-    private void call(int status, int bytesRead) throws IOException {
+    private HttpCall call(int status, int bytesRead) throws IOException {
         try (HttpCall call = nodes.repeatableCall(nodes.current())) {
             call.send(NodeRequest.get("/" + status), LONG, LONG);
             assertThat(call.status()).isEqualTo(status);
             assertThat(call.body().readNBytes(bytesRead)).hasSize(bytesRead);
+            return call;
         }
     }
 }

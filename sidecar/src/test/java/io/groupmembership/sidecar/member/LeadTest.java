@@ -140,6 +140,17 @@ class LeadTest {
     }
 
     @Test
+    void aNodeThatNeedsThreeSecondsForEachAnswerGetsTheTimeInTheEnd() {
+        node.amendAfter(Duration.ofSeconds(3));
+        lead(LONG);
+        drained(4, true);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> amendments().size() >= 3);
+        assertThat(board.<Duration>apply(agent -> agent.life().lead().timeout()))
+                .isGreaterThan(Duration.ofSeconds(3));
+    }
+
+    @Test
     void aRepeatedJoinLosesNeitherAViewNorTheHandover() {
         lead(LONG);
         Readers.Reader reader = promised("app");

@@ -181,7 +181,7 @@ final class AgentCalls {
     }
 
     private void send(Repeated<?> repeated, Command command) {
-        Runnable _ = call(command, REQUEST_NANOS, reply -> {
+        Runnable _ = call(command, repeated.timeout().toNanos(), reply -> {
             repeated.answered(Optional.of("no answer").filter(_ -> reply.result.isEmpty()));
             return reply.result.isEmpty();
         });

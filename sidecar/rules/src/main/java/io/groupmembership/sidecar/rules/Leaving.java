@@ -15,7 +15,7 @@ import java.util.Optional;
  * goodbye}.
  */
 public final class Leaving implements Life.Stage {
-    /** For the first attempt of a member with work, in case its node is frozen. */
+    /** For the first attempts of a member with work, in case its node is frozen. */
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -141,7 +141,7 @@ public final class Leaving implements Life.Stage {
             if (isOutage) {
                 agent.remarks.sayAtTimes("can't leave yet, retrying until the lease ends: " + failure);
             }
-            timeout = TIMEOUT;
+            timeout = agent.agenda.since(begunNanos).compareTo(TIMEOUT) < 0 ? timeout : TIMEOUT;
             agent.life().lane().pause(backoff.next());
             return true;
         } else {

@@ -12,12 +12,19 @@ public final class Repeated<T> {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
+    /** Short at first, because the work stands still, and the node may be frozen. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final int MAX_DOUBLINGS = 2;
+
     private final AgentState agent;
     private final Supplier<Optional<T>> wanted;
     private final Lane lane;
     private final Backoff backoff;
     private Optional<Request<T>> last = Optional.empty();
     private boolean failed;
+    private long sentNanos;
+    private int timeouts;
 
     Repeated(AgentState agent, Supplier<Optional<T>> wanted) {
         this.agent = agent;
@@ -37,10 +44,17 @@ public final class Repeated<T> {
         if (!request.equals(last)) {
             last = request;
             failed = false;
+            timeouts = 0;
             backoff.reset();
             lane.cancel();
         }
+        sentNanos = agent.agenda.now();
         return lane.isFree() ? lane.begin(request) : Optional.empty();
+    }
+
+    /** How long to wait for the answer. It grows after two timeouts, or else slow nodes could never answer in time. */
+    public Duration timeout() {
+        return FIRST_TIMEOUT.multipliedBy(1L << Math.clamp(timeouts - 1, 0, MAX_DOUBLINGS));
     }
 
     /** Repeats a request that has failed without further delay. */
@@ -60,6 +74,8 @@ public final class Repeated<T> {
     public void answered(Optional<String> failure) {
         boolean _ = lane.finish();
         failed = failure.isPresent();
+        // a socket's timer may end a little early
+        timeouts += failed && agent.agenda.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0 ? 1 : 0;
         if (agent.life().following().isPresent()) {
             failure.ifPresent(agent.remarks::sayAtTimes);
         }
