@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.LocalCluster;
 import io.groupmembership.cli.local.LocalPorts;
@@ -90,11 +91,15 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         quotas.addAll(CpuQuota.ofEach(pids(), millicores));
     }
 
-    /** Kills all nodes, and starts them with this quota. */
+    /** Kills all nodes, starts them with this quota, and waits as the startup probe does. */
     void restart(int millicores) throws IOException {
         nodes.close();
         startNodes();
         limit(millicores);
+        for (int port : healthPorts.values()) {
+            URI live = URI.create("http://127.0.0.1:" + port + "/q/health/live");
+            await().atMost(PATIENCE).until(() -> KubeletProbes.passes(live, trust));
+        }
     }
 
     KubeletProbes probe() {

@@ -69,15 +69,20 @@ class OverloadSoak {
                     rig,
                     millicores + "m, a roll-out of " + perSecond + " a second",
                     () -> rig.crowd.replace(perSecond, LOAD_SECONDS));
+            if (versions == Versions.CURRENT) {
+                measureRest(rig);
+            }
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED, 125", "CURRENT, 25", "CURRENT, 125"})
-    void joins(Versions versions, int perSecond) throws Exception {
+    @EnumSource(names = {"RELEASED", "CURRENT"})
+    void joins(Versions versions) throws Exception {
         try (OverloadRig rig = start(versions, launch(versions), 1_000, MILLICORES)) {
-            measure(versions, rig, perSecond + " joins a second", () -> rig.crowd.add(perSecond, 20));
-            measureRest(rig);
+            // about what the nodes can take, and five times that
+            for (int perSecond : List.of(40, 200)) {
+                measure(versions, rig, perSecond + " joins a second", () -> rig.crowd.add(perSecond, 15));
+            }
         }
     }
 
@@ -172,8 +177,10 @@ class OverloadSoak {
             pause(rig.pids());
             measureRecovery(versions, rig, "a pause of 15 s");
             pause(rig.pids());
+            Instant killed = Instant.now();
             rig.restart(MILLICORES);
-            measureRecovery(versions, rig, "a pause of 15 s and a restart");
+            measureRecovery(
+                    versions, rig, "a pause of 15 s and a restart of " + Math.round(secondsSince(killed)) + " s");
         }
     }
 
