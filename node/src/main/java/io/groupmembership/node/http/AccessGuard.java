@@ -13,7 +13,6 @@ import io.groupmembership.node.access.Pods.Pod;
 import io.groupmembership.node.access.SecondRight;
 import io.groupmembership.node.access.SelfRule;
 import io.groupmembership.node.raft.replica.Replica;
-import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
@@ -70,10 +69,8 @@ public class AccessGuard {
             http.next();
             return;
         }
-        // a member repeats its join to have its pod checked, and a handover may depend on that
         if (control.authority().orElseThrow().isBusy()
-                && !http.request().headers().contains(RequestProof.HEADER)
-                && match.filter(found -> isJoin(attributes(http, found))).isPresent()) {
+                && match.filter(found -> isNewcomer(http, found)).isPresent()) {
             ProblemResponses.send(http, Problems.tooFast("too many tokens are being checked"));
             return;
         }
@@ -297,6 +294,12 @@ public class AccessGuard {
                     return SelfRule.answer(question.get(), pod, metadata);
                 },
                 readers);
+    }
+
+    /** A member repeats its join to have its pod checked, and a handover may depend on that. */
+    private boolean isNewcomer(RoutingContext http, Operations.Match match) {
+        Attributes wanted = attributes(http, match);
+        return isJoin(wanted) && !outage.isFromMember(http, match, wanted);
     }
 
     private static boolean isJoin(Attributes wanted) {

@@ -1,6 +1,7 @@
 package io.groupmembership.node.http;
 
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.Operations;
@@ -37,19 +38,14 @@ public class OutageAccess {
 
     /** The present member that has proved this request, if the rule allows it. It waits for the state's lock. */
     Optional<Caller> member(RoutingContext http, Operations.Match match, Attributes wanted) {
-        HttpServerRequest request = http.request();
+
         String name = match.parameters().getOrDefault("group", "");
         GroupKey group = new GroupKey(wanted.namespace(), name);
-        return proof(http)
+        return authenticProof(http, group)
                 .filter(proof -> OutageRule.allows(
                         match, wanted, http.queryParams().getAll("incarnation"), proof.memberId(), proof.incarnation()))
-                .filter(proof -> keys.of(wanted.namespace(), name, proof)
-                        .filter(key -> proof.isAuthentic(key, request.method().name(), request.uri()))
-                        .isPresent())
                 // no barrier: a change names the incarnation, and the state compares that again
-                .filter(proof -> replica.read(state -> state.member(group, proof.memberId())
-                        .filter(member -> member.incarnation() == proof.incarnation())
-                        .isPresent()))
+                .filter(proof -> replica.read(state -> isPresent(state, group, proof)))
                 .map(proof -> new Caller(
                         Caller.Proof.HEARTBEAT_KEY,
                         "member:" + wanted.namespace() + "/" + name + "/" + proof.memberId() + "#"
@@ -57,6 +53,29 @@ public class OutageAccess {
                         "",
                         Set.of(),
                         Optional.empty()));
+    }
+
+    /** Whether a present member has proved this request. It does not wait: while the state is locked, former ones count. */
+    boolean isFromMember(RoutingContext http, Operations.Match match, Attributes wanted) {
+        GroupKey group = new GroupKey(wanted.namespace(), match.parameters().getOrDefault("group", ""));
+        return authenticProof(http, group)
+                .filter(proof -> replica.readAtOnce(state -> isPresent(state, group, proof))
+                        .orElse(true))
+                .isPresent();
+    }
+
+    private Optional<RequestProof> authenticProof(RoutingContext http, GroupKey group) {
+        HttpServerRequest request = http.request();
+        return proof(http)
+                .filter(proof -> keys.of(group.namespace(), group.name(), proof)
+                        .filter(key -> proof.isAuthentic(key, request.method().name(), request.uri()))
+                        .isPresent());
+    }
+
+    private static boolean isPresent(MembershipState state, GroupKey group, RequestProof proof) {
+        return state.member(group, proof.memberId())
+                .filter(member -> member.incarnation() == proof.incarnation())
+                .isPresent();
     }
 
     private static Optional<RequestProof> proof(RoutingContext http) {

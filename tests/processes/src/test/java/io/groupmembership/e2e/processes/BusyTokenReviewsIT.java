@@ -3,24 +3,27 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.RequestProof;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** While a node waits for many token reviews, it keeps the remaining ones for members. */
-@Tag("long")
 @ExtendWith(Started.class)
 class BusyTokenReviewsIT {
     private static final String GROUP = "/v1/namespaces/default/groups/g";
@@ -41,31 +44,62 @@ class BusyTokenReviewsIT {
                     .startAll(Duration.ofMinutes(3))
                     .apis()
                     .getFirst();
+            server.allowAllAfter(Duration.ZERO);
+            await().atMost(Nodes.LIMIT)
+                    .until(() -> node.put(GROUP + "/policy", Group.PATIENT, "Authorization", newToken())
+                                    .status()
+                            == 200);
+            Object member = Group.joiner("a", "127.0.0.1:" + FreePorts.next(), "udp");
+            JsonNode joined = await().atMost(Nodes.LIMIT)
+                    .until(
+                            () -> node.post(
+                                            GROUP + "/members",
+                                            member,
+                                            "Authorization",
+                                            newToken(),
+                                            "Idempotency-Key",
+                                            "a")
+                                    .json(),
+                            answer -> answer.has("heartbeat"));
             server.allowAllAfter(Duration.ofSeconds(1));
             for (int i = 0; i < READERS; i++) {
                 var _ = readers.submit(() -> {
                     while (!readers.isShutdown()) {
-                        node.get(
-                                GROUP,
-                                "Authorization",
-                                "Bearer "
-                                        + StandInApiServer.tokenOf(
-                                                UUID.randomUUID().toString()));
+                        node.get(GROUP, "Authorization", newToken());
                     }
                     return node;
                 });
             }
 
-            await().atMost(Nodes.LIMIT).until(() -> join(node).text().contains("too many tokens are being checked"));
+            for (String proof : List.of("none", proofOf(joined, "A".repeat(43) + "="))) {
+                await().atMost(Nodes.LIMIT)
+                        .until(() -> join(node, proof).text().contains("too many tokens are being checked"));
+            }
             for (int i = 0; i < 10; i++) {
-                assertThat(join(node, RequestProof.HEADER, "any").status())
+                assertThat(join(
+                                        node,
+                                        proofOf(
+                                                joined,
+                                                joined.at("/heartbeat/key").asText()))
+                                .status())
                         .as("a join that is let through to authentication")
                         .isEqualTo(401);
             }
         }
     }
 
-    private static NodeApi.Answer join(NodeApi node, String... headers) throws IOException, InterruptedException {
-        return node.post(GROUP + "/members", Map.of("memberId", "a"), headers);
+    private static String newToken() {
+        return "Bearer " + StandInApiServer.tokenOf(UUID.randomUUID().toString());
+    }
+
+    private static String proofOf(JsonNode joined, String base64) {
+        HeartbeatKey key = HeartbeatKey.of(joined.at("/heartbeat/keyId").asInt(), base64);
+        long incarnation = joined.get("incarnation").asLong();
+        return RequestProof.of(key, "a", incarnation, "POST", GROUP + "/members", new byte[0])
+                .text();
+    }
+
+    private static NodeApi.Answer join(NodeApi node, String proof) throws IOException, InterruptedException {
+        return node.post(GROUP + "/members", Map.of("memberId", "a"), RequestProof.HEADER, proof);
     }
 }
