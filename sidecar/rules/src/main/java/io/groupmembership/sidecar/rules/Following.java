@@ -118,11 +118,6 @@ public final class Following implements Life.Stage {
         return isListedAsIdle && !lag.isBehind();
     }
 
-    /** Whether any stream has told the member's state yet. */
-    boolean hasHadEvent() {
-        return subject != Subject.UNKNOWN;
-    }
-
     /** Ends the wait for the next stream. */
     void hurry() {
         if (agent.life().isIn(this)) {

@@ -250,11 +250,8 @@ public final class Life {
 
     /** Empty if work may depend on the agent's next request. */
     public Optional<HelloHint> hint() {
-        // a newcomer whose first stream has failed must not crowd out leaders
-        boolean canWait =
-                following.filter(Following::hasHadEvent).map(Following::isIdle).orElse(wasIdle);
         return Optional.of(admission.isEmpty() ? HelloHint.NEWCOMER : HelloHint.IDLE)
-                .filter(_ -> canWait && !agent.goodbyes().isPending());
+                .filter(_ -> isIdle() && !agent.goodbyes().isPending());
     }
 
     /** Without a membership, the last one counts. */

@@ -44,7 +44,7 @@ public final class Repeated<T> {
         if (!request.equals(last)) {
             last = request;
             failed = false;
-            timeouts = 0;
+            timeouts = request.isPresent() ? timeouts : 0;
             backoff.reset();
             lane.cancel();
         }
@@ -75,7 +75,8 @@ public final class Repeated<T> {
         boolean _ = lane.finish();
         failed = failure.isPresent();
         // a socket's timer may end a little early
-        timeouts += failed && agent.agenda.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0 ? 1 : 0;
+        boolean timedOut = agent.agenda.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0;
+        timeouts = failed ? timeouts + (timedOut ? 1 : 0) : 0;
         if (agent.life().following().isPresent()) {
             failure.ifPresent(agent.remarks::sayAtTimes);
         }
