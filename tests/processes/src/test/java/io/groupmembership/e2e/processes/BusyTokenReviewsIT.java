@@ -49,7 +49,8 @@ class BusyTokenReviewsIT {
                     .until(() -> node.put(GROUP + "/policy", Group.PATIENT, "Authorization", newToken())
                                     .status()
                             == 200);
-            Object member = Group.joiner("a", "127.0.0.1:" + FreePorts.next(), "udp");
+            Map<String, Object> member = Group.joiner("a", "127.0.0.1:" + FreePorts.next(), "udp");
+            member.put("instance", UUID.randomUUID().toString());
             JsonNode joined = await().atMost(Nodes.LIMIT)
                     .until(
                             () -> node.post(
