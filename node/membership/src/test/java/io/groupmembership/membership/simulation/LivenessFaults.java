@@ -229,7 +229,7 @@ final class LivenessFaults extends Faults {
         changed(agent, "is lost with its machine");
         // nobody is left to say goodbye for an earlier agent of this machine either
         simulation.agents().stream()
-                .filter(one -> one.host.equals(agent.host))
+                .filter(one -> one.equals(agent) || (!one.alive && one.host.equals(agent.host)))
                 .forEach(one -> one.needsItsLease = true);
         if (agent instanceof PodAgent ofPod) {
             ofPod.ends = true;

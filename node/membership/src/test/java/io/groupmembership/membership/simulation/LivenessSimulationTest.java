@@ -22,6 +22,12 @@ class LivenessSimulationTest {
     }
 
     @Test
+    void aRestartedAgentIsNotTakenForItsLostPredecessor() {
+        assertThat(Simulation.run(Plan.ofLiveness(50_910), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);
