@@ -14,7 +14,6 @@ import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -72,21 +71,26 @@ class BusyTokenReviewsIT {
                 });
             }
 
-            for (String proof : List.of("none", proofOf(joined, "A".repeat(43) + "="))) {
-                await().atMost(Nodes.LIMIT)
-                        .until(() -> join(node, proof).text().contains("too many tokens are being checked"));
-            }
+            awaitRefusal(node, "none");
+            awaitRefusal(node, proofOf(joined, "A".repeat(43) + "="));
+            String proof = proofOf(joined, joined.at("/heartbeat/key").asText());
             for (int i = 0; i < 10; i++) {
-                assertThat(join(
-                                        node,
-                                        proofOf(
-                                                joined,
-                                                joined.at("/heartbeat/key").asText()))
-                                .status())
+                assertThat(join(node, proof).status())
                         .as("a join that is let through to authentication")
                         .isEqualTo(401);
             }
+
+            String membership = GROUP + "/members/a?incarnation=" + joined.get("incarnation");
+            await().atMost(Nodes.LIMIT)
+                    .until(() -> node.delete(membership, "Authorization", newToken(), "Idempotency-Key", "leave")
+                                    .status()
+                            == 200);
+            awaitRefusal(node, proof);
         }
+    }
+
+    private static void awaitRefusal(NodeApi node, String proof) {
+        await().atMost(Nodes.LIMIT).until(() -> join(node, proof).text().contains("too many tokens are being checked"));
     }
 
     private static String newToken() {
