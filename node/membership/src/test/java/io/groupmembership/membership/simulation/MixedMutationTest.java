@@ -60,7 +60,7 @@ class MixedMutationTest {
                         return false;
                     }
                 }),
-                new BrokenRule("a recalled shard leaves room for a free one", "no effect", 1_830, new Parts() {
+                new BrokenRule("a recalled shard leaves room for a free one", "no effect", 532, new Parts() {
                     @Override
                     ShardPlanner shardPlanner(HeirCheck heirs) {
                         return new OverlooksHeldShards(heirs);
