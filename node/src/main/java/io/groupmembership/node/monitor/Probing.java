@@ -161,6 +161,12 @@ final class Probing {
     void begin(MonitoredMember member, String asker, long nowNanos) {
         Probed before = byIncarnation.get(new Key(member, asker));
         if (before != null) {
+            // a monitor asks in every round, so a slow node that began again each time would never answer
+            if (!asker.equals(FailureDetector.THIS_NODE)
+                    && before.asker.equals(asker)
+                    && before.member.equals(member)) {
+                return;
+            }
             end(before);
         } else if (byIncarnation.size() >= MOST) {
             return;

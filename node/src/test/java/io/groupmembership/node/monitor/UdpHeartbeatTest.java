@@ -456,6 +456,21 @@ class UdpHeartbeatTest {
     }
 
     @Test
+    void aProbeEndsAlthoughTheQuestionIsRepeatedMeanwhile() throws IOException {
+        // Given
+        process.answers(UdpMember::silence);
+        MonitoredMember member = stepped.member(1);
+        // When
+        stepped.passUntil(() -> {
+            watching.detector.probe(member, "node-2");
+            return !watching.answers().isEmpty();
+        });
+        // Then
+        assertThat(watching.answers())
+                .containsOnly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, false)));
+    }
+
+    @Test
     void aForgedAnswerToAProbeDoesNotCountAsReachingTheMember() throws IOException {
         // Given
         process.answers(probe -> Optional.of(process.answerTo(probe, UdpMember.keyOf(2))));
