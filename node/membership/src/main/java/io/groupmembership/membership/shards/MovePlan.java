@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
  * <ol>
  *   <li>A shard that its taker avoids goes to the taker with the fewest that does not avoid it, if there is one.
  *   <li>Shards that count for no taker go to the takers with the fewest, the newest first. If no taker has room, they
- *       stay as they are. A free shard needs room now, so recalled shards that the taker still holds count too.
+ *       stay as they are. A free shard needs room now: recalled shards count while the taker holds them, and not
+ *       while it waits for them.
  *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth of the shards are
  *       recalled for this at a time.
  * </ol>
@@ -43,8 +44,9 @@ final class MovePlan {
     private static final Comparator<Load> EMPTIEST =
             Comparator.<Load>comparingInt(load -> load.shards).thenComparingLong(load -> -load.incarnation);
 
-    private static final Comparator<Load> NEEDIEST =
-            Comparator.<Load, Boolean>comparing(load -> load.isSuspect).thenComparing(EMPTIEST);
+    private static final Comparator<Load> NEEDIEST = Comparator.<Load, Boolean>comparing(load -> load.isSuspect)
+            .thenComparing(load -> !load.hasRoom())
+            .thenComparing(EMPTIEST);
 
     private static final class Load {
         private final Set<Integer> avoided;
@@ -80,7 +82,7 @@ final class MovePlan {
         }
 
         boolean hasRoomNow() {
-            return hasRoom() && held + gets < capacity;
+            return held + gets < capacity;
         }
 
         void get() {

@@ -2,6 +2,7 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.lease.Drift;
 import java.util.Comparator;
@@ -45,6 +46,8 @@ final class Conditions {
     /** When each policy was last in force. */
     private final Map<GroupPolicy, Long> policies = new HashMap<>();
 
+    private long liveNodes = Long.MAX_VALUE;
+
     Conditions(Simulation simulation) {
         this.simulation = simulation;
     }
@@ -57,6 +60,12 @@ final class Conditions {
         long now = simulation.world.now();
         outageNanos = hasMajority() ? outageNanos : now;
         apiOutageNanos = apiServerIsDown ? now : apiOutageNanos;
+        long live = state().nodes().stream().filter(NodeRecord::live).count();
+        if (live > liveNodes && now - nodesChangedNanos > FailoverTimes.RETRY_NANOS) {
+            // a node that has restarted twice gets its members back only after a wait
+            nodesChangedNanos = now;
+        }
+        liveNodes = live;
         policies.put(policy(), now);
         for (Host host : hosts.values()) {
             host.disconnectedNanos = host.isConnected() ? host.disconnectedNanos : now;

@@ -28,6 +28,24 @@ class LivenessSimulationTest {
     }
 
     @Test
+    void aFreeShardGetsTheRoomThatWasKeptForARecalledOne() {
+        assertThat(Simulation.run(Plan.ofLiveness(53_373), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
+    void theEndOfAContainerIsReportedAlthoughANodeIsDown() {
+        assertThat(Simulation.run(Plan.ofLiveness(54_927), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
+    void theTimeBeginsAgainWhenANodeGetsItsMembersBackLate() {
+        assertThat(Simulation.run(Plan.ofLiveness(55_053), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);

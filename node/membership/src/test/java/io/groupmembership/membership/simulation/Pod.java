@@ -300,9 +300,13 @@ final class Pod {
 
     private void tellNodes() {
         if (!operatorAway) {
-            Node node = simulation
+            Node first = simulation
                     .nodes()
                     .get(world.random.nextInt(simulation.nodes().size()));
+            // the operator tries the next node at once; other plans keep the lost report as one more fault
+            Node node = first.alive || !simulation.plan.checksLiveness()
+                    ? first
+                    : simulation.mostRecent().orElse(first);
             world.after(world.between(World.MILLI, 3 * World.SECOND), () -> node.take(true, () -> look(node)));
         }
     }
