@@ -38,7 +38,6 @@ public class OutageAccess {
 
     /** The present member that has proved this request, if the rule allows it. It waits for the state's lock. */
     Optional<Caller> member(RoutingContext http, Operations.Match match, Attributes wanted) {
-
         String name = match.parameters().getOrDefault("group", "");
         GroupKey group = new GroupKey(wanted.namespace(), name);
         return authenticProof(http, group)

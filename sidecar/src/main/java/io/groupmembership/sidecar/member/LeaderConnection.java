@@ -12,6 +12,7 @@ import java.util.Random;
 
 /** Keeps a connection open while the member leads, so that its handover need not wait for a handshake. */
 record LeaderConnection(NodeList nodes, StatusBoard board, Backoff backoff) {
+    private static final int MAX_BYTES = 4096;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PERIOD = Duration.ofSeconds(30);
@@ -26,7 +27,7 @@ record LeaderConnection(NodeList nodes, StatusBoard board, Backoff backoff) {
         boolean isReady = false;
         try (HttpCall call = nodes.repeatableCall(nodes.current())) {
             call.send(NodeRequest.get("/q/health/ready"), CONNECT_TIMEOUT, TIMEOUT);
-            call.skipBody();
+            call.bodyOfAtMost(MAX_BYTES);
             isReady = call.status() == 200;
         } catch (IOException e) {
             // a handover then opens its own connection
