@@ -38,6 +38,7 @@ public class HeirCheck {
         private OptionalLong expiresNanos = OptionalLong.empty();
         private long silentSinceNanos;
         private long askedNanos;
+        private @Nullable GroupPolicy policy;
     }
 
     private final GroupKey group;
@@ -65,7 +66,10 @@ public class HeirCheck {
         }
         heir.askedNanos = nowNanos;
         boolean isReported = prober.isReported(member);
-        if (isReported || (heir.answer != null && heir.answer != Availability.SILENT)) {
+        // a monitor may still follow the interval of the former policy
+        GroupPolicy former = heir.policy;
+        heir.policy = policy.get();
+        if (isReported || !heir.policy.equals(former) || (heir.answer != null && heir.answer != Availability.SILENT)) {
             heir.silentSinceNanos = nowNanos;
         }
         if (heir.answer == null) {

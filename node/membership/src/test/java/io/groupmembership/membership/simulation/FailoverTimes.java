@@ -55,7 +55,12 @@ final class FailoverTimes {
                     .mapToLong(GroupPolicy::intervalMillis)
                     .max()
                     .orElseThrow();
-            return failoverNanos + intervalMillis * World.MILLI + DISCONNECTED_NANOS;
+            // the sidecar takes its application for working until the last promise has run out
+            boolean awaitsPromise = holder instanceof PodAgent ofPod && ofPod.pod.hasEndedRunOf(member);
+            long promiseMillis = awaitsPromise && !conditions.policy().outlasts()
+                    ? conditions.policy().leaseMillis()
+                    : 0;
+            return failoverNanos + (intervalMillis + promiseMillis) * World.MILLI + DISCONNECTED_NANOS;
         }
         return conditions.policy().outlasts() && canHandOver(holder, member, troubleNanos - failoverNanos)
                 ? handoverNanos(troubleNanos)

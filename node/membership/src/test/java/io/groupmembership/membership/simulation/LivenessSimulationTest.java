@@ -3,45 +3,30 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** While faults last, an able member does the work, and nothing stops work without need. */
 class LivenessSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 20;
 
-    @Test
-    void aNewMemberThatNeverGetsAStreamGetsNoShards() {
-        assertThat(Simulation.run(Plan.ofLiveness(1_094), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
-    @Test
-    void aPodWhoseApplicationHasRestartedLosesTheLeadAlthoughItReachesNoNode() {
-        assertThat(Simulation.run(Plan.ofLiveness(2_753), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
-    @Test
-    void aRestartedAgentIsNotTakenForItsLostPredecessor() {
-        assertThat(Simulation.run(Plan.ofLiveness(50_910), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
-    @Test
-    void aFreeShardGetsTheRoomThatWasKeptForARecalledOne() {
-        assertThat(Simulation.run(Plan.ofLiveness(53_373), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
-    @Test
-    void theEndOfAContainerIsReportedAlthoughANodeIsDown() {
-        assertThat(Simulation.run(Plan.ofLiveness(54_927), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
-    @Test
-    void theTimeBeginsAgainWhenANodeGetsItsMembersBackLate() {
-        assertThat(Simulation.run(Plan.ofLiveness(55_053), Parts.PRODUCTION).violation())
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            1094, a new member that never gets a stream gets no shards
+            2753, a pod whose application has restarted loses the lead although it reaches no node
+            50910, a restarted agent is not taken for its lost predecessor
+            53373, a free shard gets the room that was kept for a recalled one
+            54927, the end of a container is reported although a node is down
+            55053, the time begins again when a node gets its members back late
+            100773, an agent that is evicted before its first heartbeat joins again at once
+            101004, a late request of an application does not hide its end
+            104604, a shorter interval does not make a silent member available
+            121791, a disconnected sidecar waits out its last promise
+            """)
+    void aSeedThatOnceFailedPasses(long seed, String what) {
+        assertThat(Simulation.run(Plan.ofLiveness(seed), Parts.PRODUCTION).violation())
+                .as(what)
                 .isEmpty();
     }
 

@@ -333,7 +333,8 @@ public final class Life {
 
     private Optional<Duration> pauseIfUnreached(Admission last, boolean confirmed, String reason) {
         boolean isLeased = agent.settings.isLeased();
-        Heard ofLease = confirmed ? Heard.CONFIRMED : Heard.NEVER_CONFIRMED;
+        // the nodes confirm nothing to a member that they evict
+        Heard ofLease = confirmed ? Heard.CONFIRMED : reason.equals("evicted") ? Heard.NOTHING : Heard.NEVER_CONFIRMED;
         Heard heard = isLeased ? ofLease : reason.equals("crashed") ? Heard.ONLY_OF_CRASH : Heard.NOTHING;
         Optional<Duration> pause = unreached.pauseAfter(heard, agent.agenda.since(last.nanos), last.membership.lease());
         String address = last.addresses.heartbeatAddress();

@@ -36,17 +36,17 @@ public final class PodApplication {
 
     void admitted() {
         isMissing = false;
+        needsCheck = false;
         markPresent();
     }
 
     private void markPresent() {
         presentUntilNanos =
                 Math.max(agent.agenda.after(RECONNECT_TIME), agent.leaseEnd().orElse(Long.MIN_VALUE));
-        needsCheck = false;
         isUndecided = false;
     }
 
-    /** A process asks that may use this incarnation. */
+    /** A process asks that may use this incarnation. Its last request may arrive after its stream has broken. */
     void asks() {
         if (launchers == 0) {
             markPresent();
@@ -98,6 +98,7 @@ public final class PodApplication {
         launchers = launchers == 0 && agent.readers().countCurrent(true) > 0 ? 1 : launchers;
         boolean isConnected = agent.readers().countCurrent(launchers > 0) >= Math.max(1, launchers);
         if (isConnected) {
+            needsCheck = false;
             markPresent();
         }
         boolean isPresent = isConnected || !agent.agenda.hasReached(presentUntilNanos);

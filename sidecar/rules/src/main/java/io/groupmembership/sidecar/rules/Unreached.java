@@ -22,7 +22,7 @@ public final class Unreached {
         NEVER_CONFIRMED,
         /** The application answers them, and the nodes have removed the member for its silence. */
         ONLY_OF_CRASH,
-        /** The application answers them, and the membership has ended for another reason. */
+        /** The membership has ended for another reason. */
         NOTHING
     }
 
