@@ -1,0 +1,54 @@
+package io.groupmembership.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+
+/**
+ * Makes {@link Isolated} hold across the test processes of one {@code gm test}: no other class named {@code *IT} runs beside
+ * such a class. It is for classes that use up all processors, and would make others miss their time limits.
+ */
+public final class Isolation implements TestExecutionListener {
+    private final Map<String, FileChannel> held = new ConcurrentHashMap<>();
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        String file = System.getenv("TEST_ISOLATION_FILE");
+        if (file == null
+                || !(test.getSource().orElse(null) instanceof ClassSource source)
+                || !source.getClassName().endsWith("IT")
+                || !held.isEmpty()) {
+            return;
+        }
+        try {
+            FileChannel channel = FileChannel.open(
+                    Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            held.put(test.getUniqueId(), channel);
+            // the first byte keeps other classes from starting while an isolated one waits
+            try (FileLock _ = channel.lock(0, 1, false)) {
+                channel.lock(1, 1, !source.getJavaClass().isAnnotationPresent(Isolated.class));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        try (FileChannel _ = held.remove(test.getUniqueId())) {
+            // closing it releases the lock
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
