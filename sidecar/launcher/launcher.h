@@ -154,7 +154,8 @@ bool processes_reap(pid_t command, int *exit_code);
 
 // ---- run.c
 
-enum phase { STANDBY, RUNNING, TERMINATING, KILLING };
+// IN_HOOK: the stop has begun, but its signal waits for the container's preStop hook.
+enum phase { STANDBY, RUNNING, IN_HOOK, TERMINATING, KILLING };
 
 struct run {
     enum phase phase;
@@ -183,15 +184,29 @@ bool run_reap(struct run *run);
 // When the next signals are due.
 int64_t run_due(const struct run *run);
 
+// ---- probe.c
+
+struct probe {
+    // 0 if there is no such probe
+    int port;
+    const char *path;
+    // the command of the startup probe, if any, and then that of this probe
+    char **words;
+    int startup_words;
+    // a hook also runs if the sidecar does not answer
+    bool is_hook;
+};
+
+// Returns the exit code.
+int probe_run(const struct probe *probe);
+
+// Runs it in a child process, without output. Returns 0 if there is no such probe, or no child could be created.
+pid_t probe_start(const struct probe *probe);
+
 // ---- pod.c
 
 // Runs the command whenever the member leads. Returns the launcher's exit code.
-int run_in_pod(int port, const char *program, char **arguments);
-
-// ---- probe.c
-
-// words has the command of the startup probe, if any, and then that of this probe. Returns the exit code.
-int probe(int port, const char *path, int startup_words, char **words);
+int run_in_pod(int port, const char *program, char **arguments, const struct probe *at_start, const struct probe *hook);
 
 // ---- machine.c
 

@@ -3,6 +3,7 @@
 // 1. A run starts only with a token that no run has had, and before the sidecar's terminateAt.
 // 2. Its stop begins when the lead goes, or at terminateAt unless an event has moved that. SIGKILL comes a stop time
 //    later, and at killAt at the latest. If the sidecar still names a killAt after the lead has gone, that one counts.
+//    The stop signal then waits for the preStop hook, but only until a stop time before killAt.
 // 3. The promise goes back only when no process is left.
 // 4. The exit code is the command's only if it led until it exited or the container was stopped. Otherwise a Job would
 //    count a command that never ran, or that lost the lead halfway, as a success.
@@ -14,6 +15,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 // The current run, or the last one.
@@ -22,6 +24,12 @@ static int64_t run_token;
 
 // Whether the sidecar may move kill_at while the run is being stopped.
 static bool has_grace;
+
+// Between the run's terminate_at and kill_at, when its stop began.
+static int64_t stop_time;
+
+// The child that repeats the probes until the command is ready, or that runs the hook; or 0.
+static pid_t helper;
 
 static struct self self;
 
@@ -54,16 +62,56 @@ static void start(const char *program, char **arguments) {
 // 0 unless the sidecar holds the lead for a run that is being stopped.
 static int64_t grace_ends(void) { return !self.leader && self.token == run_token ? self.kill_at : 0; }
 
-static void terminate(const char *why) {
-    run.kill_at = has_grace ? grace_ends() : earlier(run.kill_at, now() + (run.kill_at - run.terminate_at));
+// Call this after each run_reap, so that the helper's pid can't belong to another process.
+static void notice_end_of_helper(void) {
+    siginfo_t info;
+    if (helper != 0 && waitid(P_PID, (id_t)helper, &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
+        helper = 0;
+    }
+}
+
+static void kill_helper(void) {
+    if (helper != 0) {
+        kill(helper, SIGKILL);
+        helper = 0;
+    }
+}
+
+static void send_stop_signal(void) {
+    kill_helper();
     run_stop(&run);
-    say("stopping %s token %" PRId64 ": %s", self.member_id, run_token, why);
     if (run.forbidden) {
         say("may not signal a process of another user: give the container the capability KILL");
     }
 }
 
-static void continue_or_terminate(void) {
+static void terminate(const char *why, const struct probe *hook) {
+    stop_time = run.kill_at - run.terminate_at;
+    run.kill_at = has_grace ? grace_ends() : earlier(run.kill_at, now() + stop_time);
+    kill_helper();
+    helper = has_grace && !ending ? probe_start(hook) : 0;
+    if (helper == 0) {
+        send_stop_signal();
+    } else {
+        run.phase = IN_HOOK;
+    }
+    say("stopping %s token %" PRId64 ": %s", self.member_id, run_token, why);
+}
+
+static void await_hook(void) {
+    if (grace_ends() != 0) {
+        run.kill_at = grace_ends();
+        run.terminate_at = run.kill_at - stop_time;
+    }
+    if (helper == 0 || run.exit_code != NO_EXIT_CODE) {
+        send_stop_signal();
+    } else if (grace_ends() == 0 || now() >= run.terminate_at) {
+        send_stop_signal();
+        say("no time is left for the preStop hook");
+    }
+}
+
+static void continue_or_terminate(const struct probe *hook) {
     bool leads = self.leader && self.token == run_token;
     if (leads) {
         run.terminate_at = self.terminate_at;
@@ -73,20 +121,24 @@ static void continue_or_terminate(void) {
         char why[48];
         snprintf(why, sizeof why, "the command has exited with code %d", run.exit_code);
         ending = true;
-        terminate(why);
+        terminate(why, hook);
     } else if (!leads) {
         has_grace = grace_ends() != 0;
-        terminate("the member no longer leads");
+        terminate("the member no longer leads", hook);
     } else if (now() >= run.terminate_at) {
-        terminate("the lease was not renewed in time");
+        terminate("the lease was not renewed in time", hook);
     }
 }
 
 // Takes the run towards its end, as far as that is due.
-static void watch_run(void) {
+static void watch_run(const struct probe *hook) {
     bool any_left = run_reap(&run);
+    notice_end_of_helper();
     if (run.phase == RUNNING) {
-        continue_or_terminate();
+        continue_or_terminate(hook);
+    }
+    if (run.phase == IN_HOOK) {
+        await_hook();
     }
     if (run.phase != TERMINATING && run.phase != KILLING) {
         return;
@@ -140,7 +192,7 @@ static int finish(int exit_code) {
     return exit_code;
 }
 
-int run_in_pod(int port, const char *program, char **arguments) {
+int run_in_pod(int port, const char *program, char **arguments, const struct probe *at_start, const struct probe *hook) {
     int signals = events_open();
     reader_init(port);
     say("standing by: %s starts when this pod leads its group", arguments[0]);
@@ -150,7 +202,7 @@ int run_in_pod(int port, const char *program, char **arguments) {
             return finish(final_exit_code());
         }
         reader_follow(&self);
-        watch_run();
+        watch_run(hook);
         if (run.phase == STANDBY && ending) {
             return finish(final_exit_code());
         }
@@ -165,6 +217,7 @@ int run_in_pod(int port, const char *program, char **arguments) {
         }
         if (run.phase == STANDBY && self.leader && self.token > run_token && now() < self.terminate_at) {
             start(program, arguments);
+            helper = probe_start(at_start);
         } else if (run.phase != RUNNING && self.leader && self.token <= run_token) {
             reader_resign(self.token);
         } else if (run.phase == STANDBY && self.receipt[0] != '\0') {

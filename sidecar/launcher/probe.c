@@ -1,6 +1,7 @@
-// Stands in for a container's command probe. The sidecar gives the result, or has one of the commands run first.
+// Stands in for a container's command probe or preStop hook. The sidecar gives the result, or has a command run first.
 #include "launcher.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,9 @@
 #define ANSWER_LIMIT (3600 * SECONDS)
 #define STATUS_PASS 200
 #define STATUS_RUN 202
+#define STATUS_ASK_AGAIN 425
+#define SHORTEST_PAUSE (200 * MILLIS)
+#define LONGEST_PAUSE (3 * SECONDS)
 // as from timeout(1)
 #define EXIT_TIMED_OUT 124
 
@@ -44,15 +48,15 @@ static int ask(int port, const char *request, struct order *order) {
 }
 
 // The limit is ours, because the kubelet would count a startup probe that hangs as a failed liveness probe.
-static int run_within(char **command, int seconds) {
-    const char *program = command[0] == NULL ? NULL : processes_find(command[0]);
+static int run_within(int signals, char **command, int seconds) {
+    char *program = command[0] == NULL ? NULL : processes_find(command[0]);
     if (program == NULL) {
-        say("can't start the probe: no such program in this container");
+        say("can't start the probe or hook: no such program in this container");
         return EXIT_CANNOT_START;
     }
-    int signals = events_open();
     int64_t until = now() + seconds * SECONDS;
     pid_t child = processes_start(program, command, true);
+    free(program);
     if (child < 0) {
         fail("can't start the probe");
     }
@@ -70,18 +74,51 @@ static int run_within(char **command, int seconds) {
     return exit_code;
 }
 
-int probe(int port, const char *path, int startup_words, char **words) {
+// Returns the sidecar's last status.
+static int attempt(const struct probe *probe, int signals) {
     char request[192];
     struct order order = {0};
-    snprintf(request, sizeof request, "GET %s", path);
-    int status = ask(port, request, &order);
-    if (status == STATUS_RUN) {
-        if (order.is_startup) {
-            words[startup_words] = NULL;
-        }
-        int exit_code = run_within(order.is_startup ? words : words + startup_words, order.seconds);
-        snprintf(request, sizeof request, "POST %s?%s&%d", path, order.ticket, exit_code);
-        status = ask(port, request, &order);
+    snprintf(request, sizeof request, "GET %s", probe->path);
+    int status = ask(probe->port, request, &order);
+    if (status == 0 && probe->is_hook && probe->words[0] != NULL) {
+        return run_within(signals, probe->words, ANSWER_LIMIT / SECONDS) == 0 ? STATUS_PASS : 0;
+    }
+    if (status != STATUS_RUN) {
+        return status;
+    }
+    char **own = probe->words + probe->startup_words;
+    char *first = own[0];
+    own[0] = order.is_startup ? NULL : first;
+    int exit_code = run_within(signals, order.is_startup ? probe->words : own, order.seconds);
+    own[0] = first;
+    snprintf(request, sizeof request, "POST %s?%s&%d", probe->path, order.ticket, exit_code);
+    return ask(probe->port, request, &order);
+}
+
+int probe_run(const struct probe *probe) {
+    int signals = events_open();
+    int64_t began = now();
+    int status;
+    while ((status = attempt(probe, signals)) == STATUS_ASK_AGAIN) {
+        int64_t pause = SHORTEST_PAUSE + (probe->is_hook ? 0 : (now() - began) / 10);
+        poll(NULL, 0, (int)(earlier(pause, LONGEST_PAUSE) / MILLIS));
+        // a command that has timed out
+        processes_reap(0, &status);
     }
     return status == STATUS_PASS ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+pid_t probe_start(const struct probe *probe) {
+    pid_t child = probe->port == 0 ? -1 : fork();
+    if (child != 0) {
+        return child < 0 ? 0 : child;
+    }
+    // the command keeps the container's terminal
+    setsid();
+    int null = open("/dev/null", O_RDWR);
+    for (int file = STDIN_FILENO; file <= STDERR_FILENO; file++) {
+        dup2(null, file);
+    }
+    close_inherited(-1);
+    _exit(probe_run(probe));
 }

@@ -54,5 +54,5 @@ bool run_reap(struct run *run) {
 }
 
 int64_t run_due(const struct run *run) {
-    return run->phase == STANDBY ? NEVER : run->phase == RUNNING ? run->terminate_at : run->kill_at;
+    return run->phase == STANDBY ? NEVER : run->phase < TERMINATING ? run->terminate_at : run->kill_at;
 }

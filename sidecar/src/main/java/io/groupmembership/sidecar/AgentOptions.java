@@ -81,6 +81,11 @@ record AgentOptions(
     }
 
     @Override
+    public List<DeclaredProbe> hooks() {
+        return pod.hooks();
+    }
+
+    @Override
     public List<DeclaredProbe> probes() {
         return pod.probes();
     }

@@ -18,8 +18,12 @@ import java.util.Optional;
  * @param forwardAt where to serve the probes; empty if there are none
  */
 record PodOptions(
-        int launchers, List<DeclaredProbe> probes, Optional<HostPort> forwardAt, Optional<TrialOptions> trial) {
-    static final PodOptions NONE = new PodOptions(0, List.of(), Optional.empty(), Optional.empty());
+        int launchers,
+        List<DeclaredProbe> probes,
+        List<DeclaredProbe> hooks,
+        Optional<HostPort> forwardAt,
+        Optional<TrialOptions> trial) {
+    static final PodOptions NONE = new PodOptions(0, List.of(), List.of(), Optional.empty(), Optional.empty());
 
     /** @param file the kubelet writes the operator's verdict into it */
     record TrialOptions(Duration time, Path file) {
@@ -34,19 +38,22 @@ record PodOptions(
     }
 
     static PodOptions read(Map<String, String> environment) throws UsageException {
-        List<DeclaredProbe> probes = List.of();
+        List<DeclaredProbe> probes;
+        List<DeclaredProbe> hooks;
         Optional<HostPort> forwardAt = Optional.empty();
         Optional<TrialOptions> trial = Optional.empty();
         int launchers;
         String variable = "GM_LAUNCHERS";
         try {
             launchers = Integer.parseInt(environment.getOrDefault(variable, "0"));
+            String ip = environment.getOrDefault("GM_POD_IP", "");
+            String host = ip.contains(":") ? "[" + ip + "]" : ip;
             variable = "GM_FORWARD_PROBES";
-            if (environment.containsKey(variable)) {
-                String ip = environment.getOrDefault("GM_POD_IP", "");
-                String host = ip.contains(":") ? "[" + ip + "]" : ip;
-                probes = ProbeJson.read(environment.get(variable), host);
-                variable = "GM_FORWARD_PORT";
+            probes = environment.containsKey(variable) ? ProbeJson.read(environment.get(variable), host) : List.of();
+            variable = "GM_FORWARD_HOOKS";
+            hooks = environment.containsKey(variable) ? ProbeJson.read(environment.get(variable), host) : List.of();
+            variable = "GM_FORWARD_PORT";
+            if (!probes.isEmpty() || !hooks.isEmpty()) {
                 forwardAt = Optional.of(HostPort.parse(host + ":" + environment.get(variable)));
             }
             variable = "GM_TRIAL";
@@ -58,6 +65,6 @@ record PodOptions(
         } catch (IOException | IllegalArgumentException e) {
             throw new UsageException(variable + ": " + OptionsReader.printable(String.valueOf(e.getMessage())));
         }
-        return new PodOptions(launchers, probes, forwardAt, trial);
+        return new PodOptions(launchers, probes, hooks, forwardAt, trial);
     }
 }

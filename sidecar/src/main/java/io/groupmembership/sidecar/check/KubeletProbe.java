@@ -7,17 +7,24 @@ import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import java.io.IOException;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /**
  * An HTTP or TCP probe by the kubelet's rules (pkg/probe/http in Kubernetes): a status from 200 to 399 passes, redirects
  * are followed on the same host only, and certificates are not verified.
  */
-public record KubeletProbe(DeclaredProbe.Target target) implements Probe {
+public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warnings) implements Probe {
+    private static final Pattern ORIGIN = Pattern.compile("([A-Za-z]+:)?//[^/?#]*");
+    private static final Pattern UNSAFE = Pattern.compile("[^!-~]|[\"<>\\\\^`{|}\\[\\]]|%(?!\\p{XDigit}{2})");
     private static final int MAX_REQUESTS = 10;
     private static final int BODY_BYTES = 10 * 1024;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -75,12 +82,13 @@ public record KubeletProbe(DeclaredProbe.Target target) implements Probe {
     }
 
     /** Returns where the response redirects to. */
-    private static Optional<URI> get(URI url, List<String> headers, Duration limit) throws IOException {
+    private Optional<URI> get(URI url, List<String> headers, Duration limit) throws IOException {
         HostPort place = place(url);
         String path = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                 + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
         try (HttpCall call = HttpCall.through(
                 place.host(), place, url.getScheme().equals("https") ? Tls.TRANSPORT : NodeTransport.PLAIN)) {
+            call.acceptLargeHeaders();
             call.send(new NodeRequest("GET", path, headers, null), limit, limit);
             byte[] _ = call.body().readNBytes(BODY_BYTES);
             if (call.status() >= 400) {
@@ -88,8 +96,27 @@ public record KubeletProbe(DeclaredProbe.Target target) implements Probe {
             }
             return call.header("Location")
                     .filter(_ -> REDIRECTS.contains(call.status()))
-                    .map(text -> URI.create(text.replace(" ", "%20")));
+                    .map(KubeletProbe::escaped);
+        } catch (SSLException e) {
+            if (!(e.getCause() instanceof CertificateException)) {
+                throw e;
+            }
+            // the kubelet may accept this certificate, and a healthy application must not be killed
+            warnings.accept(
+                    "Java can't read the certificate at " + place + " ("
+                            + e.getCause().getMessage()
+                            + "), so HTTPS probes only check that the server answers, and hooks are not sent. Give the certificate a subject");
+            return Optional.empty();
         }
+    }
+
+    /** Go accepts characters in a URL that Java refuses. Each character of a header stands for one byte. */
+    private static URI escaped(String location) {
+        Matcher origin = ORIGIN.matcher(location);
+        int end = origin.lookingAt() ? origin.end() : 0;
+        return URI.create(location.substring(0, end)
+                + UNSAFE.matcher(location.substring(end).replaceFirst("(?s)#.*", ""))
+                        .replaceAll(one -> "%%%02X".formatted((int) one.group().charAt(0))));
     }
 
     private static HostPort place(URI url) {

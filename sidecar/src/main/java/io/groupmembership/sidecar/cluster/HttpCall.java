@@ -63,6 +63,7 @@ public final class HttpCall implements Closeable {
     private volatile boolean wasConnected;
     private boolean wasResent;
     private final Map<String, String> headers = new HashMap<>();
+    private boolean acceptsLargeHeaders;
     private int status;
     private InputStream body = InputStream.nullInputStream();
 
@@ -99,6 +100,11 @@ public final class HttpCall implements Closeable {
     HttpCall reusing(SpareConnection connection) {
         spare = Optional.of(connection);
         return this;
+    }
+
+    /** For an application's response: cuts long lines, and skips folded ones and those beyond the limit. */
+    public void acceptLargeHeaders() {
+        acceptsLargeHeaders = true;
     }
 
     public ServerUrl node() {
@@ -250,7 +256,12 @@ public final class HttpCall implements Closeable {
         } catch (NumberFormatException e) {
             throw new IOException("invalid HTTP/1.1 status", e);
         }
-        for (String header = readLine(in); !header.isEmpty(); header = readLine(in)) {
+        for (String header = readLine(in, acceptsLargeHeaders);
+                !header.isEmpty();
+                header = readLine(in, acceptsLargeHeaders)) {
+            if (acceptsLargeHeaders && (Character.isWhitespace(header.charAt(0)) || headers.size() == MAX_HEADERS)) {
+                continue;
+            }
             int colon = header.indexOf(':');
             if (colon <= 0 || headers.size() == MAX_HEADERS) {
                 throw new IOException("invalid HTTP headers");
@@ -289,15 +300,20 @@ public final class HttpCall implements Closeable {
     }
 
     static String readLine(InputStream in) throws IOException {
+        return readLine(in, false);
+    }
+
+    private static String readLine(InputStream in, boolean cuts) throws IOException {
         StringBuilder line = new StringBuilder(64);
         for (int b = in.read(); b != '\n'; b = in.read()) {
             if (b < 0) {
                 throw new EOFException("the connection closed");
             }
-            if (line.length() == MAX_LINE_BYTES) {
+            if (line.length() < MAX_LINE_BYTES) {
+                line.append((char) b);
+            } else if (!cuts) {
                 throw new IOException("a line of the HTTP headers is too long");
             }
-            line.append((char) b);
         }
         int end = line.length();
         return end > 0 && line.charAt(end - 1) == '\r' ? line.substring(0, end - 1) : line.toString();

@@ -52,6 +52,7 @@ public final class ProbeJson {
                 Duration.ofSeconds(fields.number("period").orElseThrow()),
                 Duration.ofSeconds(fields.number("timeout").orElseThrow()),
                 fields.number("successes").orElseThrow().intValue(),
-                fields.number("failures").orElseThrow().intValue());
+                fields.number("failures").orElseThrow().intValue(),
+                !fields.isTrue("optional"));
     }
 }

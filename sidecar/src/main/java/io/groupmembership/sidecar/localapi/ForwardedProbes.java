@@ -4,6 +4,7 @@ import io.groupmembership.sidecar.check.KubeletProbe;
 import io.groupmembership.sidecar.member.ErrorLines;
 import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.PodProbes;
 import java.io.Closeable;
@@ -23,10 +24,12 @@ import java.util.regex.Pattern;
  * …/readiness}. It has a port of its own, because it waits for the application, which the heartbeat port must never do.
  *
  * <p>The kubelet calls the pod's address. The launcher calls loopback, and only there may results of commands be reported.
+ * It also asks there which commands to try at a {@code start}, and whether to run the {@code prestop} hook.
  */
 public final class ForwardedProbes implements Closeable {
-    private static final Pattern PATH = Pattern.compile("/probes/([a-z0-9-]+)/(liveness|readiness)");
-    private static final Pattern RESULT = Pattern.compile("([0-9]{1,18})\\.(STARTUP|LIVENESS|READINESS)&([0-9]{1,3})");
+    private static final Pattern PATH = Pattern.compile("/probes/([a-z0-9-]+)/(liveness|readiness|start|prestop)");
+    private static final Pattern RESULT =
+            Pattern.compile("([0-9]{1,18})\\.(STARTUP|LIVENESS|READINESS|PRESTOP)&([0-9]{1,3})");
     private static final int MAX_CONNECTIONS = 32;
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
     private static final int TIMED_OUT = 124;
@@ -51,17 +54,19 @@ public final class ForwardedProbes implements Closeable {
     private void serve(HttpListener.Request request, HttpAnswer answer, boolean isLauncher) throws IOException {
         Matcher path = PATH.matcher(request.path());
         Optional<PodProbes.Step> step = Optional.empty();
+        boolean isTrusted = isLauncher && !request.ofPage();
         if (path.matches() && request.method().equals("GET")) {
-            DeclaredProbe.Kind kind = DeclaredProbe.Kind.valueOf(path.group(2).toUpperCase(Locale.ROOT));
-            step = board.apply(agent -> agent.probes().asked(path.group(1), kind));
-        } else if (path.matches() && isLauncher && !request.ofPage()) {
-            step = reported(path.group(1), request.query());
+            step = board.apply(agent -> asked(agent, path.group(1), path.group(2), isTrusted));
+        } else if (path.matches() && isTrusted) {
+            step = reported(path.group(1), request.query())
+                    .map(verdict -> path.group(2).equals("start") ? new PodProbes.Pending() : verdict);
         }
         if (step.isEmpty()) {
             answer.refuse(404, "not-found", "the pod declares no such probe");
             return;
         }
         switch (step.get()) {
+            case PodProbes.Pending _ -> answer.send(425, "text/plain", "ask again\n");
             case PodProbes.Verdict verdict -> send(verdict, request, answer);
             case PodProbes.Attempt(DeclaredProbe probe, long token)
             when probe.target().isEmpty() ->
@@ -82,28 +87,42 @@ public final class ForwardedProbes implements Closeable {
         }
     }
 
+    private static Optional<PodProbes.Step> asked(AgentState agent, String container, String what, boolean isTrusted) {
+        return switch (what) {
+            case "start" -> Optional.of(container).filter(_ -> isTrusted).map(agent.probes()::dueCommand);
+            case "prestop" ->
+                agent.hooks().find(container).filter(_ -> isTrusted).map(agent.hooks()::asked);
+            default -> agent.probes().asked(container, DeclaredProbe.Kind.valueOf(what.toUpperCase(Locale.ROOT)));
+        };
+    }
+
+    private PodProbes.Verdict finished(PodProbes.Attempt attempt, Optional<String> failure) {
+        return board.apply(agent -> attempt.probe().kind() == DeclaredProbe.Kind.PRESTOP
+                ? agent.hooks().finished(attempt, failure)
+                : agent.probes().finished(attempt, failure));
+    }
+
     private Optional<PodProbes.Step> reported(String container, String query) {
         Matcher result = RESULT.matcher(query);
         if (!result.matches()) {
             return Optional.empty();
         }
         int code = Integer.parseInt(result.group(3));
-        Optional<String> failure = Optional.of(
-                        code == TIMED_OUT
-                                ? "the probe's command has timed out"
-                                : "the probe's command exited with " + code)
+        DeclaredProbe.Kind kind = DeclaredProbe.Kind.valueOf(result.group(2));
+        boolean isHook = kind == DeclaredProbe.Kind.PRESTOP;
+        Optional<String> failure = Optional.of((isHook ? "the hook's" : "the probe's") + " command "
+                        + (code == TIMED_OUT ? "has timed out" : "exited with " + code))
                 .filter(_ -> code != 0);
-        return board.apply(agent -> agent.probes()
-                .find(container, DeclaredProbe.Kind.valueOf(result.group(2)))
+        return board.apply(agent ->
+                        isHook ? agent.hooks().find(container) : agent.probes().find(container, kind))
                 .filter(probe -> probe.target().isEmpty())
-                .map(probe -> agent.probes()
-                        .finished(new PodProbes.Attempt(probe, Long.parseLong(result.group(1))), failure)));
+                .map(probe -> finished(new PodProbes.Attempt(probe, Long.parseLong(result.group(1))), failure));
     }
 
     private PodProbes.Verdict attempt(PodProbes.Attempt attempt) throws InterruptedException {
-        Optional<String> failure = new KubeletProbe(attempt.probe().target().orElseThrow())
+        Optional<String> failure = new KubeletProbe(attempt.probe().target().orElseThrow(), errors::sayAtTimes)
                 .failure(attempt.probe().timeout());
-        return board.apply(agent -> agent.probes().finished(attempt, failure));
+        return finished(attempt, failure);
     }
 
     /** The kubelet's event has only the status, so the reason goes into the log. */

@@ -16,8 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A container that may take 60 s to start, and is ready from 5 s on. */
 class PodProbesTest {
@@ -36,13 +39,19 @@ class PodProbesTest {
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(1),
                 1,
-                failures);
+                failures,
+                true);
     }
 
     @BeforeEach
     void standByForAnHour() {
+        standBy(List.of(probe(Kind.STARTUP, 0, 6), probe(Kind.LIVENESS, 0, 3), probe(Kind.READINESS, 5, 2)), List.of());
+    }
+
+    private void standBy(List<DeclaredProbe> probes, List<DeclaredProbe> hooks) {
         TestSettings settings = new TestSettings();
-        settings.probes = List.of(probe(Kind.STARTUP, 0, 6), probe(Kind.LIVENESS, 0, 3), probe(Kind.READINESS, 5, 2));
+        settings.probes = probes;
+        settings.hooks = hooks;
         settings.trial = Optional.of(Duration.ofSeconds(10));
         settings.whileLeader = Optional.of(new WhileLeader.Options(Duration.ofSeconds(2), false, false, Duration.ZERO));
         settings.stop =
@@ -66,6 +75,7 @@ class PodProbesTest {
     /** What the kubelet hears if the application would give this result. */
     private Optional<String> asked(Kind kind, Optional<String> result) {
         return board.apply(agent -> switch (agent.probes().asked("app", kind).orElseThrow()) {
+            case PodProbes.Pending _ -> throw new AssertionError("the kubelet does not wait");
             case PodProbes.Verdict verdict -> verdict.failure();
             case PodProbes.Attempt attempt ->
                 agent.probes().finished(attempt, result).failure();
@@ -154,11 +164,57 @@ class PodProbesTest {
     }
 
     @Test
-    void aCommandThatWasReadyGetsItsGraceTimeAlthoughItIsNoLongerProbed() {
+    void aStartupProbeThatHangsGetsTheTimeOfAllItsAttempts() {
+        standBy(
+                List.of(new DeclaredProbe(
+                        "app",
+                        Kind.STARTUP,
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(5),
+                        1,
+                        20,
+                        true)),
+                List.of());
+        leads(4, true);
+
+        after(99);
+        assertThat(asked(Kind.LIVENESS, FAILS)).isEmpty();
+        after(1);
+        assertThat(asked(Kind.LIVENESS, FAILS)).isEqualTo(FAILS);
+    }
+
+    @Test
+    void aHookRunsOnceAndTheMemberIsReadyUntilItEnds() {
+        DeclaredProbe hook = probe(Kind.PRESTOP, 0, 1);
+        Supplier<PodProbes.Step> ask = () -> board.apply(agent -> agent.hooks().asked(hook));
+        standBy(List.of(probe(Kind.READINESS, 0, 1)), List.of(hook));
+        assertThat(ask.get()).as("in a standby").isInstanceOf(PodProbes.Verdict.class);
+        leads(4, true);
+        asked(Kind.READINESS, PASSES);
+        board.tell(
+                agent -> agent.readers().open("launcher", OptionalLong.empty()).news(true));
+
+        StatusBoardAccess.drained(board, 17);
+        PodProbes.Attempt attempt = (PodProbes.Attempt) ask.get();
+        assertThat(ask.get()).isInstanceOf(PodProbes.Pending.class);
+        assertThat(due()).isEmpty();
+        assertThat(isReady()).isTrue();
+
+        board.tell(agent -> agent.hooks().finished(attempt, PASSES));
+        assertThat(ask.get()).isInstanceOf(PodProbes.Verdict.class);
+        assertThat(due()).isEmpty();
+        assertThat(isReady()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommandGetsItsGraceTimeWhetherOrNotItWasReady(boolean wasReady) {
         leads(4, true);
         after(5);
         asked(Kind.LIVENESS, PASSES);
-        asked(Kind.READINESS, PASSES);
+        asked(Kind.READINESS, wasReady ? PASSES : FAILS);
         Readers.Reader launcher = board.apply(agent -> agent.readers().open("launcher", OptionalLong.empty()));
         assertThat(board.apply(_ -> launcher.news(true)).orElseThrow().self().leads())
                 .isTrue();

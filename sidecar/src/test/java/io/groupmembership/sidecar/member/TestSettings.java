@@ -30,6 +30,7 @@ public final class TestSettings implements Settings {
     public volatile Optional<Duration> perShard = Optional.empty();
     public volatile StopMethod stop = StopMethod.USUAL;
     public volatile List<DeclaredProbe> probes = List.of();
+    public volatile List<DeclaredProbe> hooks = List.of();
     public volatile Optional<Duration> trial = Optional.empty();
     public volatile Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
 
@@ -135,6 +136,11 @@ public final class TestSettings implements Settings {
     @Override
     public List<DeclaredProbe> probes() {
         return probes;
+    }
+
+    @Override
+    public List<DeclaredProbe> hooks() {
+        return hooks;
     }
 
     @Override

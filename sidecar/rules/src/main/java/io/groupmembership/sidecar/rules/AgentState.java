@@ -41,6 +41,7 @@ public class AgentState {
     private final Commands commands;
     private final Check check;
     private final PodProbes probes;
+    private final PreStopHooks hooks;
     private final Trial trial;
     private final LateGoodbyes goodbyes;
     private final OwnAvailability availability;
@@ -85,6 +86,7 @@ public class AgentState {
         commands = Commands.of(this);
         check = new Check(this);
         probes = new PodProbes(this);
+        hooks = new PreStopHooks(this);
         trial = new Trial(this);
         goodbyes = parts.goodbyes(this);
         availability = new OwnAvailability(this);
@@ -161,6 +163,10 @@ public class AgentState {
 
     public PodProbes probes() {
         return probes;
+    }
+
+    public PreStopHooks hooks() {
+        return hooks;
     }
 
     public Trial trial() {

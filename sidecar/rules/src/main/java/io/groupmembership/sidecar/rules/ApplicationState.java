@@ -2,7 +2,6 @@ package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.JoinResponse;
-import io.groupmembership.protocol.lease.Candidacy.Role;
 import io.groupmembership.protocol.lease.StopTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,8 +15,8 @@ public final class ApplicationState {
 
     private final AgentState agent;
     private final Settings settings;
-    /** As {@link #passes} was when the member last led. That ends with the lead, and the stop comes afterwards. */
-    private boolean passedAsLeader;
+    /** The token of the last run that has failed its check. */
+    private long failedToken = -1;
 
     private boolean passesCheck;
     private boolean passesProbes;
@@ -136,7 +135,7 @@ public final class ApplicationState {
 
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
     Duration grace() {
-        return settings.role() == Role.STANDS_BY && !passedAsLeader
+        return failedToken == agent.candidacy().token()
                 ? Duration.ZERO
                 : settings.stop().grace();
     }
@@ -173,7 +172,18 @@ public final class ApplicationState {
         return self.leads() && !finished ? self.token() : 0;
     }
 
+    /** The same, but it lasts while the run's preStop hooks do, so that the application keeps its traffic until then. */
+    long servingTerm() {
+        return agent.hooks().delayStop() ? agent.candidacy().token() : term();
+    }
+
     // ---- the check
+
+    /** Ends a run that has failed its check. */
+    void giveUp(long token, Duration pause) {
+        failedToken = token;
+        resign(token, pause);
+    }
 
     public boolean isPassing() {
         return passes;
@@ -196,7 +206,7 @@ public final class ApplicationState {
 
     private void checked(String why) {
         boolean isPassing = passesCheck && passesProbes;
-        passedAsLeader = term() == 0 ? passedAsLeader : isPassing;
+
         if (passes != isPassing) {
             passes = isPassing;
             agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);

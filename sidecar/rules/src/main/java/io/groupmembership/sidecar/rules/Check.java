@@ -41,7 +41,7 @@ public final class Check {
     }
 
     private long presentRun() {
-        return agent.settings.whileLeader().isPresent() ? agent.application().term() : 1;
+        return agent.settings.whileLeader().isPresent() ? agent.application().servingTerm() : 1;
     }
 
     public void checked(Optional<String> failure) {
@@ -66,7 +66,7 @@ public final class Check {
         if (agent.settings.whileLeader().isPresent()) {
             agent.remarks.say(
                     "giving up the lead for at least " + pause.toSeconds() + " s, because the check fails: " + why);
-            agent.application().resign(run, pause);
+            agent.application().giveUp(run, pause);
         } else if (before == Health.State.STARTING) {
             agent.remarks.say("the member is not ready, because the check fails: " + why);
         }

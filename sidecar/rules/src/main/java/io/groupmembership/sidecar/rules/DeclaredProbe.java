@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A probe of a container that runs only while its pod leads, as the pod's author has declared it.
+ * A probe or a preStop hook in a pod whose command runs only while it leads, as the pod's author has declared it.
  *
  * @param target empty for a command, which the launcher runs in the container
+ * @param initialDelay for a hook, how long it sleeps
+ * @param isAwaited whether the member is ready only once this has passed
  */
 public record DeclaredProbe(
         String container,
@@ -17,11 +19,13 @@ public record DeclaredProbe(
         Duration period,
         Duration timeout,
         int successes,
-        int failures) {
+        int failures,
+        boolean isAwaited) {
     public enum Kind {
         STARTUP,
         LIVENESS,
-        READINESS
+        READINESS,
+        PRESTOP
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Answers the kubelet's probes of containers that run only while the pod leads.
@@ -31,6 +32,9 @@ public final class PodProbes {
 
     /** Try this, and report the result to {@link #finished}. */
     public record Attempt(DeclaredProbe probe, long token) implements Step {}
+
+    /** Ask again after a pause. */
+    public record Pending() implements Step {}
 
     private static final class Tally {
         boolean passes;
@@ -68,7 +72,7 @@ public final class PodProbes {
             return Optional.empty();
         }
         Optional<DeclaredProbe> due = pendingStartup(container).or(() -> own).filter(this::isPastDelay);
-        if (token == 0) {
+        if (agent.application().term() == 0) {
             return Optional.of(Verdict.PASS);
         }
         if (isReadiness && !due.equals(own)) {
@@ -86,11 +90,8 @@ public final class PodProbes {
     /** A probe that the sidecar should try by itself now. Report the result to {@link #finished}. */
     public Optional<Attempt> due() {
         follow();
-        List<DeclaredProbe> awaited = probes.stream()
-                .filter(probe -> token != 0 && probe.target().isPresent() && !tally(probe).hasSucceeded)
-                .filter(probe -> probe.kind() == DeclaredProbe.Kind.STARTUP
-                        || pendingStartup(probe.container()).isEmpty())
-                .filter(this::isPastDelay)
+        List<DeclaredProbe> awaited = unproven()
+                .filter(probe -> probe.target().isPresent() && mayBegin(probe))
                 .toList();
         if (awaited.isEmpty() || !agent.agenda.hasReached(pauseEndsNanos)) {
             return Optional.empty();
@@ -102,9 +103,34 @@ public final class PodProbes {
         return Optional.of(new Attempt(probe, token));
     }
 
+    /** The same for a launcher, which tries its container's commands. It gets a verdict once none is left. */
+    public Step dueCommand(String container) {
+        follow();
+        List<DeclaredProbe> awaited = unproven()
+                .filter(probe -> probe.container().equals(container)
+                        && probe.target().isEmpty()
+                        && probe.kind() != DeclaredProbe.Kind.LIVENESS)
+                .toList();
+        return awaited.stream()
+                .filter(this::mayBegin)
+                .findFirst()
+                .<Step>map(probe -> new Attempt(probe, token))
+                .orElse(awaited.isEmpty() ? Verdict.PASS : new Pending());
+    }
+
+    private Stream<DeclaredProbe> unproven() {
+        return probes.stream().filter(probe -> token != 0 && !tally(probe).hasSucceeded);
+    }
+
+    private boolean mayBegin(DeclaredProbe probe) {
+        return (probe.kind() == DeclaredProbe.Kind.STARTUP
+                        || pendingStartup(probe.container()).isEmpty())
+                && isPastDelay(probe);
+    }
+
     public Verdict finished(Attempt attempt, Optional<String> failure) {
         follow();
-        if (token == 0 || attempt.token() != token) {
+        if (token == 0 || attempt.token() != agent.application().term()) {
             // a command that is being stopped may fail
             return Verdict.PASS;
         }
@@ -122,7 +148,10 @@ public final class PodProbes {
             tally.against = 0;
         }
         report(failure.orElse(""));
-        long allowedSeconds = probe.initialDelay().toSeconds() + probe.period().toSeconds() * probe.failures();
+        // the kubelet makes one attempt after the other
+        long attemptSeconds =
+                Math.max(probe.period().toSeconds(), probe.timeout().toSeconds());
+        long allowedSeconds = probe.initialDelay().toSeconds() + attemptSeconds * probe.failures();
         return isStartup && agent.agenda.since(startedNanos).toSeconds() < allowedSeconds
                 ? Verdict.PASS
                 : new Verdict(failure);
@@ -131,13 +160,13 @@ public final class PodProbes {
     /** Whether the last result of each liveness probe in this run was a pass. */
     boolean areLive() {
         return probes.stream()
-                .filter(probe -> probe.kind() == DeclaredProbe.Kind.LIVENESS)
+                .filter(probe -> probe.kind() == DeclaredProbe.Kind.LIVENESS && probe.isAwaited())
                 .map(this::tally)
                 .allMatch(tally -> tally.passes && tally.against == 0);
     }
 
     private void follow() {
-        long present = agent.application().term();
+        long present = agent.application().servingTerm();
         if (present != token) {
             token = present;
             startedNanos = agent.agenda.now();
@@ -149,10 +178,10 @@ public final class PodProbes {
 
     private void report(String why) {
         boolean isReady = token != 0
-                && probes.stream().allMatch(probe -> switch (probe.kind()) {
+                && probes.stream().filter(DeclaredProbe::isAwaited).allMatch(probe -> switch (probe.kind()) {
                     case STARTUP -> tally(probe).hasSucceeded;
                     case READINESS -> tally(probe).passes;
-                    case LIVENESS -> true;
+                    case LIVENESS, PRESTOP -> true;
                 });
         agent.application().probed(isReady, why);
     }

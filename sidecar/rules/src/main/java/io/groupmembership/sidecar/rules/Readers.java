@@ -91,6 +91,15 @@ public final class Readers {
         return !connected.isEmpty();
     }
 
+    /** Whether a launcher has not yet confirmed the end of a run that has lost the lead. */
+    boolean isLauncherStopping() {
+        return connected.values().stream()
+                .anyMatch(reader -> reader.belongsToLauncher
+                        && agent.candidacy()
+                                .toAcknowledge(reader.name, agent.agenda.now())
+                                .isPresent());
+    }
+
     boolean hasAllLaunchers() {
         return connected.size() >= agent.settings.launchers();
     }

@@ -58,6 +58,11 @@ public interface Settings {
         return List.of();
     }
 
+    /** The preStop hooks of those containers. */
+    default List<DeclaredProbe> hooks() {
+        return List.of();
+    }
+
     /** How many containers of the pod have a launcher; 0 if that is unknown. */
     default int launchers() {
         return 0;

@@ -59,6 +59,7 @@ class LauncherIT {
     @TempDir
     Path directory;
 
+    private final List<String> options = new ArrayList<>();
     private final List<Process> launchers = new ArrayList<>();
     private final List<AgentProcess> sidecars = new ArrayList<>();
 
@@ -97,7 +98,9 @@ class LauncherIT {
 
     /** Nobody reads its standard error until it has ended. */
     private Process launch(int port, String... command) throws IOException {
-        List<String> words = new ArrayList<>(List.of(program.toString(), "--port", Integer.toString(port), "--"));
+        List<String> words = new ArrayList<>(List.of(program.toString(), "--port", Integer.toString(port)));
+        words.addAll(options);
+        words.add("--");
         words.addAll(List.of(command));
         Process launcher = new ProcessBuilder(words)
                 .directory(directory.toFile())
@@ -159,6 +162,57 @@ class LauncherIT {
 
         awaitLines("a runs", "a of drained stops", "b runs", "b of drained stops", "a runs");
         awaitGrowingTokens(3);
+    }
+
+    private Pod podWithHook(Group group, String hook) throws IOException {
+        String port = Integer.toString(FreePorts.next());
+        options.addAll(List.of("--with", "7", "--hook", port, "/probes/app/prestop", "0", "sh", "-c", hook));
+        Pod pod = pod(
+                group,
+                "a",
+                "trap 'tell a stops; exit 1' TERM; work",
+                Map.of(
+                        "GM_WHILE_LEADER",
+                        "true",
+                        "GM_STOP_TIME",
+                        "1s",
+                        "GM_STOP_GRACE",
+                        "1h",
+                        "GM_POD_IP",
+                        "127.0.0.2",
+                        "GM_FORWARD_PORT",
+                        port,
+                        "GM_FORWARD_HOOKS",
+                        """
+    [{"container":"app","kind":"prestop","delay":0,"period":1,"timeout":3600,"successes":1,"failures":1}]"""));
+        options.clear();
+        pod(group, "b", "work");
+        awaitLines("a runs");
+        return pod;
+    }
+
+    @Test
+    void theStopSignalWaitsForTheHookWhichFindsNoLauncherByItsWords() throws Exception {
+        Group group = new Group(cluster, "hooked").withPolicy(ENDLESS);
+        podWithHook(
+                group, "sleep 2; echo hook sees $(grep -ls probes/app/pres[t]op /proc/$PPID/cmdline | wc -l) >>lines");
+
+        drain(group, "a", true);
+
+        awaitLines("a runs", "hook sees 0", "a stops", "b runs");
+    }
+
+    @Test
+    void theDeadlineEndsAHookThatHangs() throws Exception {
+        Group group = new Group(cluster, "hung").withPolicy(Map.of("intervalMillis", 1_000, "misses", 8));
+        Pod a = podWithHook(group, "trap '' TERM; echo hook >>lines; sleep 600");
+        drain(group, "a", true);
+        awaitLines("a runs", "hook");
+
+        a.sidecar.signal(Signal.STOP);
+
+        awaitLines("a runs", "hook", "a stops", "b runs");
+        assertThat(a.launcher.descendants()).isEmpty();
     }
 
     @Test
