@@ -6,7 +6,7 @@
   path: /spec/resources
   value:
     requests:
-      memory: 512Mi
+      memory: 608Mi
     limits:
-      memory: 512Mi
+      memory: 608Mi
 

@@ -9,4 +9,6 @@
   path: /spec/initContainers/0/securityContext/runAsGroup
 - op: remove
   path: /spec/initContainers/0/securityContext/runAsUser
+- op: remove
+  path: /spec/initContainers/0/securityContext/seccompProfile
 

@@ -4,6 +4,12 @@
 - op: replace
   path: /metadata/labels/groupmembership.io~1group
   value: jobs
+- op: replace
+  path: /metadata/annotations/config.linkerd.io~1skip-inbound-ports
+  value: "7118,7119"
+- op: replace
+  path: /metadata/annotations/traffic.sidecar.istio.io~1excludeInboundPorts
+  value: "7118,7119"
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
@@ -40,8 +46,14 @@
     name: exporter
     image: shop/exporter:1
     livenessProbe:
-      tcpSocket:
-        port: 9100
+      httpGet:
+        path: /probes/exporter/liveness
+        port: 7119
+      timeoutSeconds: 3
+    volumeMounts:
+    - mountPath: /.groupmembership
+      name: groupmembership-launcher
+      readOnly: true
 - op: replace
   path: /spec/initContainers/0/env/5/value
   value: jobs
@@ -58,6 +70,16 @@
   value:
     name: GM_LAUNCHERS
     value: "1"
+- op: add
+  path: /spec/initContainers/0/env/16
+  value:
+    name: GM_FORWARD_PROBES
+    value: "[{\"container\":\"exporter\",\"kind\":\"liveness\",\"scheme\":\"tcp\",\"port\":9100,\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3,\"optional\":true}]"
+- op: add
+  path: /spec/initContainers/0/env/17
+  value:
+    name: GM_FORWARD_PORT
+    value: "7119"
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:

@@ -35,6 +35,16 @@
   - /.groupmembership/gm-launcher
   - --port
   - "7117"
+  - --with
+  - "8"
+  - --probe
+  - "7119"
+  - /probes/app/start
+  - "3"
+  - test
+  - -f
+  - /started
+  - /bin/ready
   - --
   - /bin/web
 - op: add

@@ -221,6 +221,26 @@ class JsonOutputTest {
     }
 
     @Test
+    void theCheckOfKubernetesNamesFaultyKubelets() throws IOException {
+        Path kubectl = FakeKubectl.write(directory, """
+    case "$*" in
+      *kubeletVersion*) printf '%s\\n' 'one   v1.35.3-gke.1' 'two   v1.35.30' 'six   v1.35.4' 'ten   v1.35.0' ;;
+      *version*) echo '{"serverVersion": {"major": "1", "minor": "35", "gitVersion": "v1.35.4"}}' ;;
+      *can-i*) echo yes ;;
+    esac""");
+
+        GmRun run = GmRun.of(
+                Map.of("GM_KUBECTL", kubectl.toString(), "PATH", System.getenv("PATH")),
+                "",
+                "check",
+                "kubernetes",
+                "-o",
+                "json");
+
+        assertThat(JSON.readTree(run.out()).at("/findings/1").toString()).contains("of members: one, ten\"");
+    }
+
+    @Test
     void everyStepWithCertificatesIsJson() throws IOException {
         assertThat(certs("init --nodes 1").at("/certificates/0/name").asText()).isEqualTo("node-1");
         assertThat(certs("issue worker --group readers")

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param message the reasons for the state
  * @param pods how many of the labelled pods are members, as in 3/4; ?/4 if that is unknown
  * @param current absent while the nodes can't be read. The view, its members and the shards keep their last values then
+ * @param revisions those of the workloads that have trials
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -45,7 +46,8 @@ public record GroupStatus(
         @Nullable String state,
         @Nullable String message,
         @Nullable String pods,
-        @Nullable CurrentGroup current) {
+        @Nullable CurrentGroup current,
+        List<RevisionStatus> revisions) {
     /** Condition: the group's cluster is known, allows its namespace, and manages the group as its spec requests. */
     public static final String READY = "Ready";
 
@@ -121,6 +123,41 @@ public record GroupStatus(
             @Nullable String message,
             @Nullable String pods,
             @Nullable CurrentGroup current) {
+        this(
+                observedGeneration,
+                conditions,
+                cluster,
+                view,
+                members,
+                leader,
+                memberIds,
+                changedAt,
+                shards,
+                leaderToken,
+                state,
+                message,
+                pods,
+                current,
+                null);
+    }
+
+    public GroupStatus(
+            @Nullable Long observedGeneration,
+            @Nullable List<Condition> conditions,
+            @Nullable String cluster,
+            @Nullable Long view,
+            @Nullable Integer members,
+            @Nullable String leader,
+            @Nullable List<String> memberIds,
+            @Nullable Instant changedAt,
+            @Nullable ShardsStatus shards,
+            @Nullable Long leaderToken,
+            @Nullable String state,
+            @Nullable String message,
+            @Nullable String pods,
+            @Nullable CurrentGroup current,
+            @Nullable List<RevisionStatus> revisions) {
+        this.revisions = revisions == null ? List.of() : List.copyOf(revisions);
         this.shards = shards;
         this.leaderToken = leaderToken;
         this.state = state;
@@ -154,6 +191,7 @@ public record GroupStatus(
         builder.message = message;
         builder.pods = pods;
         builder.current = current;
+        builder.revisions = revisions;
         return builder;
     }
 
@@ -177,6 +215,7 @@ public record GroupStatus(
         private @Nullable String message;
         private @Nullable String pods;
         private @Nullable CurrentGroup current;
+        private List<RevisionStatus> revisions = List.of();
 
         private Builder() {}
 
@@ -250,6 +289,11 @@ public record GroupStatus(
             return this;
         }
 
+        public Builder revisions(List<RevisionStatus> value) {
+            revisions = value;
+            return this;
+        }
+
         public GroupStatus build() {
             return new GroupStatus(
                     observedGeneration,
@@ -265,7 +309,8 @@ public record GroupStatus(
                     state,
                     message,
                     pods,
-                    current);
+                    current,
+                    revisions);
         }
     }
 }

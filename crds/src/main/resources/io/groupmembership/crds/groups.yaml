@@ -419,3 +419,79 @@ spec:
                       type: string
                       format: date-time
                       description: When that problem began.
+                revisions:
+                  type: array
+                  description: The revisions of the group's workloads, and the results of their trials.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required: [id, workload, name, phase, since, attempts, crashes, failures]
+                    properties:
+                      id:
+                        type: string
+                        description: The same for all pods of one template.
+                        maxLength: 400
+                      workload:
+                        type: string
+                        description: The name of the workload.
+                        maxLength: 400
+                      name:
+                        type: string
+                        description: The name of the revision.
+                        maxLength: 400
+                      phase:
+                        type: string
+                        description: Untried, Waiting, Leading, Passed, Failed, Preview or Promoted.
+                        maxLength: 63
+                      since:
+                        type: string
+                        format: date-time
+                        description: When the phase began.
+                      attempts:
+                        type: integer
+                        format: int32
+                        description: How many trials have begun.
+                        minimum: 0
+                      crashes:
+                        type: integer
+                        format: int32
+                        description: How many of them the program has ended early.
+                        minimum: 0
+                      failures:
+                        type: integer
+                        format: int32
+                        description: How often the revision has entered the phase Failed.
+                        minimum: 0
+                      pod:
+                        type: object
+                        description: The pod that is on trial, or whose deletion starts another trial.
+                        required: [name, uid, token, restarts, sidecarRestarts]
+                        properties:
+                          name:
+                            type: string
+                            description: The name of the pod.
+                            maxLength: 253
+                          uid:
+                            type: string
+                            description: The UID of the pod.
+                            maxLength: 36
+                          token:
+                            type: integer
+                            format: int64
+                            description: Its fencing token when the phase began.
+                            minimum: 0
+                          restarts:
+                            type: integer
+                            format: int32
+                            description: The restarts of its containers until then.
+                            minimum: 0
+                          sidecarRestarts:
+                            type: integer
+                            format: int32
+                            description: The restarts of its sidecar until then.
+                            minimum: 0
+                      message:
+                        type: string
+                        description: Why the last trial has ended.
+                        maxLength: 2048

@@ -62,6 +62,7 @@ final class KubernetesCheck {
     List<Finding> run() {
         try {
             int minor = version();
+            kubelets();
             if (kubectl("get", "crd", "groupmembershipclusters.groupmembership.io", "--ignore-not-found", "-o", "name")
                     .isBlank()) {
                 beforeInstall();
@@ -99,6 +100,30 @@ final class KubernetesCheck {
                                 "upgrade to 1." + LEAST_MINOR + " or newer")
                         : Finding.ok("Kubernetes " + server.gitVersion()));
         return minor;
+    }
+
+    /** Kubernetes issue 136910 concerns pods whose native sidecar has a startup probe, as ours usually has. */
+    private void kubelets() {
+        if (!may("list", "nodes")) {
+            return;
+        }
+        List<String> faulty = kubectl(
+                        "get",
+                        "nodes",
+                        "--no-headers",
+                        "-o",
+                        "custom-columns=:.metadata.name,:.status.nodeInfo.kubeletVersion")
+                .lines()
+                .filter(line -> line.matches("\\S+ +v1\\.35\\.[0-3](\\D.*)?"))
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+        if (!faulty.isEmpty()) {
+            findings.add(Finding.warning(
+                    "after its own restart, a kubelet of 1.35.0 to 1.35.3 does not restart the crashed containers of members: "
+                            + String.join(", ", faulty.stream().limit(MAX_NAMED).toList())
+                            + (faulty.size() > MAX_NAMED ? " and " + (faulty.size() - MAX_NAMED) + " more" : ""),
+                    "upgrade these kubelets to 1.35.4 or newer"));
+        }
     }
 
     // ---- before the installation

@@ -28,12 +28,16 @@ import java.util.Optional;
 
 /**
  * Finds the NetworkPolicy that keeps a pod and the nodes apart, and writes the policy that would let them through. A rule
- * with addresses counts as allowing, because the nodes' addresses change.
+ * with addresses does not count as allowing: the nodes' addresses change, and some networks don't apply it to pods.
  *
  * @param nodesNamespace the labels of the cluster's namespace
  */
 record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** OpenShift's DNS pods listen on the second one. */
+    private static final List<Integer> DNS_PORTS = List.of(53, 5353);
+
     private static final int ANSWER_PORT =
             NodePorts.ofBase(NodePorts.DEFAULT_BASE).udp();
 
@@ -52,10 +56,10 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
             return spec.getPodSelector() == null ? new LabelSelector() : spec.getPodSelector();
         }
 
-        boolean isolates(PodInfo pod, String direction) {
-            return namespace.equals(pod.namespace())
+        boolean isolates(String podNamespace, Map<String, String> labels, String direction) {
+            return namespace.equals(podNamespace)
                     && spec.getPolicyTypes().contains(direction)
-                    && NamespaceRule.matches(selector(), pod.labels());
+                    && NamespaceRule.matches(selector(), labels);
         }
     }
 
@@ -67,10 +71,10 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
      */
     Optional<Finding> of(PodInfo pod, boolean isSilent, boolean isOut, List<Policy> policies) {
         List<Policy> ofIngress = policies.stream()
-                .filter(policy -> policy.isolates(pod, "Ingress"))
+                .filter(policy -> policy.isolates(pod.namespace(), pod.labels(), "Ingress"))
                 .toList();
         List<Policy> ofEgress = policies.stream()
-                .filter(policy -> policy.isolates(pod, "Egress"))
+                .filter(policy -> policy.isolates(pod.namespace(), pod.labels(), "Egress"))
                 .toList();
         // heartbeats fall back to TCP, so either protocol will do
         boolean hears = ofIngress.isEmpty()
@@ -88,25 +92,66 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
                         .flatMap(policy -> policy.spec.getEgress().stream())
                         .anyMatch(rule -> hasNodes(rule.getTo(), pod)
                                 && hasPort(rule.getPorts(), "TCP", ClusterKey.CLIENT_PORT, "http"));
-        if (isOut && !calls) {
-            return Optional.of(
-                    finding(pod, ofEgress, "keeps pod " + pod.name() + " from reaching the nodes", "egress"));
+        boolean resolves = ofEgress.isEmpty()
+                || ofEgress.stream()
+                        .flatMap(policy -> policy.spec.getEgress().stream())
+                        .anyMatch(rule ->
+                                DNS_PORTS.stream().anyMatch(port -> hasPort(rule.getPorts(), "UDP", port, "dns")));
+        if (isOut && !(calls && resolves)) {
+            return Optional.of(finding(
+                    pod,
+                    ofEgress,
+                    "may keep pod " + pod.name() + " from reaching " + (calls ? "DNS" : "the nodes"),
+                    "egress"));
         }
         return isSilent && !hears
-                ? Optional.of(finding(pod, ofIngress, "blocks the heartbeats to pod " + pod.name(), "ingress"))
+                ? Optional.of(finding(pod, ofIngress, "may block the heartbeats to pod " + pod.name(), "ingress"))
                 : Optional.empty();
     }
 
+    /**
+     * For a pod that is out: the policy that shuts it out at the nodes.
+     *
+     * @param podNamespace the labels of the pod's namespace
+     */
+    Optional<Finding> atNodes(PodInfo pod, Map<String, String> podNamespace, List<Policy> policies) {
+        List<Policy> isolating = policies.stream()
+                .filter(policy -> policy.isolates(cluster.namespace(), cluster.nodeLabels(), "Ingress"))
+                .toList();
+        boolean admits = isolating.stream()
+                .flatMap(policy -> policy.spec.getIngress().stream())
+                .anyMatch(rule -> hasPeer(rule.getFrom(), pod, podNamespace, pod.labels())
+                        && hasPort(rule.getPorts(), "TCP", ClusterKey.CLIENT_PORT, "http"));
+        return isolating.stream()
+                .map(Policy::name)
+                .min(Comparator.naturalOrder())
+                .filter(_ -> !admits)
+                .map(name -> new Finding(
+                        GroupStatus.NETWORK_BLOCKED,
+                        Status.TRUE,
+                        "NetworkPolicy",
+                        "NetworkPolicy " + cluster.namespace() + "/" + name + " may keep pod " + pod.name()
+                                + " from reaching the nodes. Ask its owner to admit namespace " + pod.namespace()
+                                + " to the ports " + ClusterKey.CLIENT_PORT + "/TCP and " + ANSWER_PORT + "/UDP"));
+    }
+
     private boolean hasNodes(List<NetworkPolicyPeer> peers, PodInfo pod) {
+        return hasPeer(peers, pod, nodesNamespace, cluster.nodeLabels());
+    }
+
+    private boolean hasPeer(
+            List<NetworkPolicyPeer> peers,
+            PodInfo pod,
+            Map<String, String> namespaceLabels,
+            Map<String, String> labels) {
         return peers.isEmpty()
                 || peers.stream()
-                        .anyMatch(peer -> peer.getIpBlock() != null
-                                || ((peer.getNamespaceSelector() == null
+                        .anyMatch(peer -> peer.getIpBlock() == null
+                                && ((peer.getNamespaceSelector() == null
                                                 ? pod.namespace().equals(cluster.namespace())
-                                                : NamespaceRule.matches(peer.getNamespaceSelector(), nodesNamespace))
+                                                : NamespaceRule.matches(peer.getNamespaceSelector(), namespaceLabels))
                                         && (peer.getPodSelector() == null
-                                                || NamespaceRule.matches(
-                                                        peer.getPodSelector(), cluster.nodeLabels()))));
+                                                || NamespaceRule.matches(peer.getPodSelector(), labels))));
     }
 
     private static boolean hasPort(List<NetworkPolicyPort> ports, String protocol, int number, String name) {
@@ -151,7 +196,9 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
                 .putObject("matchLabels")
                 .put("app.kubernetes.io/name", ClusterKey.NODE_APPLICATION);
         if (!isIngress) {
-            ObjectNode _ = addRule(rules, 53, 53);
+            for (int port : DNS_PORTS) {
+                ObjectNode _ = addRule(rules, port, port);
+            }
         }
         return new Finding(
                 GroupStatus.NETWORK_BLOCKED,

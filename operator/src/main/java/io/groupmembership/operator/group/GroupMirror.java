@@ -148,19 +148,19 @@ public final class GroupMirror implements AutoCloseable {
                 "heir",
                 new WorkQueue<>(objects.groupWrites(), LEADERS),
                 new HeirWork(cluster, objects, api, new GroupWriter(kubernetes), events));
-        this.trials = scheduler.queue(
-                "trial",
-                new WorkQueue<>(objects.groupWrites(), TRIALS),
-                new TrialWork(
-                        cluster.key(),
-                        objects,
-                        follower,
-                        silences,
-                        policyWork,
-                        api,
-                        new PodPatches(kubernetes),
-                        events,
-                        clock));
+        TrialWork trialWork = new TrialWork(
+                cluster.key(),
+                objects,
+                follower,
+                silences,
+                policyWork,
+                api,
+                new PodPatches(kubernetes),
+                new GroupWriter(kubernetes),
+                events,
+                clock,
+                new TrialWork.Memory());
+        this.trials = scheduler.queue("trial", new WorkQueue<>(objects.groupWrites(), TRIALS), trialWork);
         this.changes = new ObjectChanges(
                 cluster.key(),
                 objects,
@@ -174,7 +174,8 @@ public final class GroupMirror implements AutoCloseable {
                 trials,
                 policyWork,
                 statusWork,
-                labelWork);
+                labelWork,
+                trialWork);
         metrics.waiting("leader-slices", leaders::waiting);
         metrics.waiting("slices", members::waiting);
         metrics.waiting("policy", policies::waiting);

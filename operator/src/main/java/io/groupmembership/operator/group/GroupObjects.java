@@ -145,7 +145,9 @@ public final class GroupObjects implements AutoCloseable {
         index(
                 trialPods,
                 before,
-                after.filter(pod -> pod.lead().trial().isPresent() || pod.lead().held()));
+                after.filter(pod -> pod.lead().trial().isPresent()
+                        || pod.lead().held()
+                        || pod.lead().handsOver()));
     }
 
     private static void index(InverseIndex<GroupKey, UUID> index, Optional<PodInfo> before, Optional<PodInfo> after) {
@@ -172,7 +174,7 @@ public final class GroupObjects implements AutoCloseable {
         return labelledPods.of(group).stream().flatMap(uid -> pods.byUid(uid).stream());
     }
 
-    /** Whether a pod of the group has a trial, or is drained because of one. */
+    /** Whether a pod of the group has a trial, is drained because of one, or hands over when it is unready. */
     boolean hasTrials(GroupKey group) {
         return !trialPods.of(group).isEmpty();
     }

@@ -9,9 +9,11 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.ServerSideApply;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,10 +107,37 @@ final class GroupWriter {
                         .memberIds(there.getStatus().memberIds())
                         .build();
             }
-            group.setStatus(whole);
+            // the revisions have a writer of their own
+            group.setStatus(whole.toBuilder().revisions(List.of()).build());
             return Optional.of(kubernetes.resource(group).subresource("status").patch(ServerSideApply.FORCED));
         } catch (KubernetesClientException e) {
             if (e.getCode() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** @return empty if the object has changed since it was read */
+    Optional<Group> storeRevisions(GroupObject object, List<RevisionStatus> revisions) throws IOException {
+        Map<String, ?> patch = Map.of(
+                "metadata",
+                Map.of("resourceVersion", object.resourceVersion()),
+                "status",
+                Map.of("revisions", revisions));
+        try {
+            Group written = kubernetes
+                    .resource(bare(object))
+                    .subresource("status")
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            kubernetes.getKubernetesSerialization().asJson(patch));
+            if (written.getStatus().revisions().size() != revisions.size()) {
+                throw new IOException("trials need status.revisions in the Group: upgrade the CRDs");
+            }
+            return Optional.of(written);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == CONFLICT || e.getCode() == NOT_FOUND) {
                 return Optional.empty();
             }
             throw e;

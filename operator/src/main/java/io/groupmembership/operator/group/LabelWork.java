@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * pod, and removes a label before it adds one. The pod's change then causes the next turn.
  */
 final class LabelWork implements WriteScheduler.Work<GroupKey> {
+    /** An unusual number, by which we know our own annotation. */
+    private static final String DELETION_COST = "7117";
+
     private final ClusterKey cluster;
     private final GroupObjects objects;
     private final ClusterFollower follower;
@@ -52,6 +55,7 @@ final class LabelWork implements WriteScheduler.Work<GroupKey> {
                 && before.get().uid().equals(after.get().uid())
                 && before.get().group().equals(after.get().group())
                 && before.get().labels().equals(after.get().labels())
+                && before.get().lead().deletionCost().equals(after.get().lead().deletionCost())
                 && !WantedEndpoints.differ(before.get(), after.get());
         return same
                 ? Stream.of()
@@ -91,7 +95,8 @@ final class LabelWork implements WriteScheduler.Work<GroupKey> {
         return leader.filter(pod -> !pod.lead().label().equals(Optional.of(group.name()))
                         || !pod.labels()
                                 .getOrDefault(MemberPod.SERVING_LABEL, "")
-                                .equals(serves))
+                                .equals(serves)
+                        || !deletionCost(pod, true).isEmpty())
                 .<Turn>map(pod -> new Turn.Write(() -> label(pod, group.name(), serves)))
                 .orElse(Turn.Nothing.AT_ALL);
     }
@@ -105,10 +110,25 @@ final class LabelWork implements WriteScheduler.Work<GroupKey> {
                         && pod.name().equals(member.memberId()));
     }
 
+    /** Makes a ReplicaSet remove standbys first, unless the user has set a cost on any pod. */
+    private Map<String, String> deletionCost(PodInfo pod, boolean leads) {
+        boolean isWanted = leads
+                && (pod.lead().runsCommand() || pod.leadsWhenReady())
+                && objects.podsOf(GroupObjects.groupOf(pod)).stream()
+                        .map(one -> one.lead().deletionCost())
+                        .allMatch(cost -> cost.isEmpty() || cost.equals(DELETION_COST));
+        return isWanted == pod.lead().deletionCost().equals(DELETION_COST)
+                ? Map.of()
+                : Map.of(MemberPod.DELETION_COST_ANNOTATION, isWanted ? DELETION_COST : "");
+    }
+
     /** @param leads the name of the group, or empty to remove the label; the same for serves */
     private Outcome label(PodInfo pod, String leads, String serves) {
         return metrics.counted("leader-label", () -> {
-            patches.label(pod, Map.of(MemberPod.LEADER_LABEL, leads, MemberPod.SERVING_LABEL, serves));
+            patches.label(
+                    pod,
+                    Map.of(MemberPod.LEADER_LABEL, leads, MemberPod.SERVING_LABEL, serves),
+                    deletionCost(pod, !leads.isEmpty()));
             return Outcome.DONE;
         });
     }

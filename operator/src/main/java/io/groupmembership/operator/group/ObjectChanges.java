@@ -32,6 +32,7 @@ final class ObjectChanges implements AutoCloseable {
     private final PolicyWork policyWork;
     private final StatusWork statusWork;
     private final LabelWork labelWork;
+    private final TrialWork trialWork;
 
     private final SlimInformer.Listener<GroupObject> groupListener = this::groupChanged;
     private final SlimInformer.Listener<ServiceInfo> serviceListener = this::serviceChanged;
@@ -54,7 +55,8 @@ final class ObjectChanges implements AutoCloseable {
             WriteScheduler.Queue<GroupKey> trials,
             PolicyWork policyWork,
             StatusWork statusWork,
-            LabelWork labelWork) {
+            LabelWork labelWork,
+            TrialWork trialWork) {
         this.cluster = cluster;
         this.objects = objects;
         this.follower = follower;
@@ -68,6 +70,7 @@ final class ObjectChanges implements AutoCloseable {
         this.policyWork = policyWork;
         this.statusWork = statusWork;
         this.labelWork = labelWork;
+        this.trialWork = trialWork;
     }
 
     void listen() {
@@ -120,6 +123,9 @@ final class ObjectChanges implements AutoCloseable {
                     }
                     if (specChanged) {
                         policies.changed(key);
+                        if (objects.hasTrials(key)) {
+                            trials.changed(key);
+                        }
                         after.map(object -> object.spec().shards()).ifPresent(_ -> shards.changed(key));
                     }
                 });
@@ -147,10 +153,7 @@ final class ObjectChanges implements AutoCloseable {
 
     private void podChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
         labelWork.podChanged(before, after).forEach(labels::changed);
-        Stream.concat(before.stream(), after.stream())
-                .map(GroupObjects::groupOf)
-                .filter(objects::hasTrials)
-                .forEach(trials::changed);
+        trialWork.podChanged(before, after).forEach(trials::changed);
         Stream.concat(before.stream(), after.stream())
                 .filter(pod -> pod.cluster().equals(Optional.of(cluster))
                         || objects.group(GroupObjects.groupOf(pod))
@@ -175,7 +178,7 @@ final class ObjectChanges implements AutoCloseable {
         objects.groups()
                 .all()
                 .map(GroupObject::key)
-                .filter(key -> key.namespace().equals(namespace))
+                .filter(key -> key.namespace().equals(namespace) || namespace.equals(cluster.namespace()))
                 .forEach(statuses::refresh);
     }
 

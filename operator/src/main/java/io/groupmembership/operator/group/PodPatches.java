@@ -15,36 +15,35 @@ record PodPatches(KubernetesClient kubernetes) {
     /** The patch names the pod's UID, and another pod has that name now. */
     private static final int OTHER_UID = 422;
 
-    /** @param labels an empty value removes one */
-    void label(PodInfo pod, Map<String, String> labels) {
-        boolean _ = patch(pod, "labels", labels, JsonNodeFactory.instance.objectNode());
+    /** An empty value removes a label or an annotation. */
+    void label(PodInfo pod, Map<String, String> labels, Map<String, String> annotations) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
+        labels.forEach((key, value) -> metadata.withObjectProperty("labels").put(key, value.isEmpty() ? null : value));
+        patch(pod, annotations, metadata);
     }
 
-    /** The same for annotations, but only if the pod is still as it was read. Returns whether it was. */
-    boolean annotate(PodInfo pod, Map<String, String> annotations) {
-        return patch(
-                pod,
-                "annotations",
-                annotations,
-                JsonNodeFactory.instance.objectNode().put("resourceVersion", pod.resourceVersion()));
+    /** Has no effect unless the pod is still as it was read. */
+    void annotate(PodInfo pod, Map<String, String> annotations) {
+        patch(pod, annotations, JsonNodeFactory.instance.objectNode().put("resourceVersion", pod.resourceVersion()));
     }
 
-    private boolean patch(PodInfo pod, String field, Map<String, String> entries, ObjectNode metadata) {
-        ObjectNode values = metadata.put("uid", pod.uid().toString()).putObject(field);
-        entries.forEach((key, value) -> values.put(key, value.isEmpty() ? null : value));
+    private void patch(PodInfo pod, Map<String, String> annotations, ObjectNode metadata) {
+        metadata.put("uid", pod.uid().toString());
+        annotations.forEach(
+                (key, value) -> metadata.withObjectProperty("annotations").put(key, value.isEmpty() ? null : value));
         try {
             kubernetes
                     .pods()
                     .inNamespace(pod.namespace())
                     .withName(pod.name())
                     .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":" + metadata + "}");
-            return true;
+
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                     || e.getCode() == HttpURLConnection.HTTP_CONFLICT
                     || (e.getCode() == OTHER_UID
                             && String.valueOf(e.getMessage()).contains("metadata.uid"))) {
-                return false;
+                return;
             }
             throw e;
         }

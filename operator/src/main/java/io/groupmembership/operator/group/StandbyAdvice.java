@@ -2,6 +2,7 @@ package io.groupmembership.operator.group;
 
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.slice.ServiceInfo;
 import io.groupmembership.operator.injection.LeaderService;
 import io.groupmembership.operator.injection.MemberPod;
@@ -9,21 +10,29 @@ import io.groupmembership.operator.pod.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Warns of what goes wrong around pods that stand by: Services that send to them, and what the webhook has warned of. The
  * owner of a Deployment sees no warning of the webhook, because a controller creates the pods.
+ *
+ * @param emptyServices the UIDs of those that selected nobody in the last sweep; an installation creates its pods a moment later
  */
-public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSource clock) {
+public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSource clock, Set<String> emptyServices) {
     /** The time limit of a sweep; the next ones continue, because recent events are not repeated. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     /** Older pods have had their warning. */
     private static final Duration NEW = Duration.ofMinutes(10);
+
+    public StandbyAdvice(GroupObjects objects, EventWriter events, InstantSource clock) {
+        this(objects, events, clock, new HashSet<>());
+    }
 
     public void sweep() {
         Instant now = clock.instant();
@@ -32,13 +41,15 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
                 .filter(pod -> pod.lead().runsCommand() && pod.isWanted())
                 .toList();
         Map<String, List<PodInfo>> byNamespace = pods.stream().collect(Collectors.groupingBy(PodInfo::namespace));
+        Set<String> emptyBefore = Set.copyOf(emptyServices);
+        emptyServices.clear();
         objects.services()
                 .all()
                 .takeWhile(_ -> clock.instant().isBefore(now.plus(LIMIT)))
                 .forEach(service -> groupOfStandbys(service, byNamespace.getOrDefault(service.namespace(), List.of()))
-                        .ifPresent(group -> warn(service, group)));
+                        .ifPresentOrElse(group -> warn(service, group), () -> warnIfEmpty(service, emptyBefore)));
         pods.stream()
-                .filter(pod -> pod.hasOurLabels()
+                .filter(pod -> (pod.hasOurLabels() || pod.run().isEmpty())
                         && !pod.lead().warnings().isEmpty()
                         && now.isBefore(pod.createdAt().plus(NEW)))
                 .takeWhile(_ -> clock.instant().isBefore(now.plus(LIMIT)))
@@ -57,9 +68,7 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
             return Optional.empty();
         }
         List<String> groups = pods.stream()
-                .filter(pod -> selector.entrySet().stream()
-                        .allMatch(label -> label.getKey().equals(MemberPod.SERVING_LABEL)
-                                || label.getValue().equals(pod.labels().get(label.getKey()))))
+                .filter(pod -> couldSelect(service, pod))
                 .map(PodInfo::group)
                 .sorted()
                 .toList();
@@ -68,10 +77,45 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
                 : groups.stream().findFirst();
     }
 
+    private static boolean couldSelect(ServiceInfo service, PodInfo pod) {
+        return service.selector().entrySet().stream()
+                .allMatch(label -> label.getKey().equals(MemberPod.SERVING_LABEL)
+                        || label.getValue().equals(pod.labels().get(label.getKey())));
+    }
+
+    private void warnIfEmpty(ServiceInfo service, Set<String> emptyBefore) {
+        String group = service.selector().get(MemberPod.SERVING_LABEL);
+        if (group == null) {
+            return;
+        }
+        List<PodInfo> pods = objects.podsOf(new GroupKey(service.namespace(), group));
+        Optional<String> problem = pods.isEmpty()
+                ? Optional.of("group " + group
+                        + " has no pods. If its workload no longer has a standby, run: kubectl annotate service -n "
+                        + service.namespace() + " " + service.name() + " " + LeaderService.KEY
+                        + "- (or kubectl label, if it is a label)")
+                : pods.stream()
+                        .filter(pod -> pod.hasOurLabels() && !couldSelect(service, pod))
+                        .findFirst()
+                        .map(pod -> "the rest of its selector does not match the leader " + pod.name()
+                                + ". Select only labels that all pods of group " + group + " have");
+        if (problem.isPresent() && emptyServices.add(service.uid()) && emptyBefore.contains(service.uid())) {
+            write(service, "SelectsNobody", "the Service has no endpoint, because " + problem.get());
+        }
+    }
+
     private void warn(ServiceInfo service, String group) {
         String problem = service.selector().containsKey(MemberPod.SERVING_LABEL)
                 ? "names another group than that of its pods"
                 : "sends traffic to pods that stand by, and don't answer";
+        write(
+                service,
+                "SendsToStandbys",
+                "the Service " + problem + ". To reach only the leader, give it the annotation " + LeaderService.KEY
+                        + ": " + group);
+    }
+
+    private void write(ServiceInfo service, String reason, String message) {
         events.write(
                 new ObjectReferenceBuilder()
                         .withApiVersion("v1")
@@ -82,8 +126,7 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
                         .build(),
                 EventWriter.Type.WARNING,
                 "Report",
-                "SendsToStandbys",
-                "the Service " + problem + ". To reach only the leader, give it the annotation " + LeaderService.KEY
-                        + ": " + group);
+                reason,
+                message);
     }
 }

@@ -124,7 +124,11 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
             GroupSummary summary =
                     groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE);
             Optional<MirroredMember> leader = groups.leader(key);
-            List<WorkProblem> problems = WorkProblem.of(silences.problemsOf(key), leader, pods);
+            List<WorkProblem> problems = WorkProblem.of(
+                    silences.problemsOf(key),
+                    leader,
+                    pods,
+                    own.map(named -> named.status().revisions()).orElse(List.of()));
             return new Seen(
                     groups.isComplete() ? Optional.of(summary) : Optional.empty(),
                     leader.map(MirroredMember::leadOrder),
@@ -174,16 +178,21 @@ final class StatusWork implements WriteScheduler.Work<GroupKey> {
         }
         List<Blockage.Policy> all = objects.networkPolicies()
                 .all()
-                .filter(policy -> policy.namespace().equals(key.namespace()))
+                .filter(policy -> policy.namespace().equals(key.namespace())
+                        || policy.namespace().equals(cluster.key().namespace()))
                 .toList();
-        Blockage blockage = new Blockage(
-                cluster.key(),
-                objects.namespace(cluster.key().namespace())
-                        .map(PodNamespace::labels)
-                        .orElse(Map.of()));
+        Blockage blockage = new Blockage(cluster.key(), labelsOf(cluster.key().namespace()));
         return troubled.stream()
-                .flatMap(pod -> blockage.of(pod, isSilent.test(pod), out.contains(pod.name()), all).stream())
+                .flatMap(pod -> blockage
+                        .of(pod, isSilent.test(pod), out.contains(pod.name()), all)
+                        .or(() -> blockage.atNodes(pod, labelsOf(key.namespace()), all)
+                                .filter(_ -> out.contains(pod.name())))
+                        .stream())
                 .findFirst();
+    }
+
+    private Map<String, String> labelsOf(String namespace) {
+        return objects.namespace(namespace).map(PodNamespace::labels).orElse(Map.of());
     }
 
     private record Seen(

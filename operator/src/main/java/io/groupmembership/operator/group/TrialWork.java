@@ -1,8 +1,7 @@
 package io.groupmembership.operator.group;
 
-import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.group.TrialDecision.Contender;
 import io.groupmembership.operator.group.TrialDecision.Step;
 import io.groupmembership.operator.group.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.WriteScheduler.Turn;
@@ -14,13 +13,18 @@ import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.Policy;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /** Carries out the {@link TrialDecision} of each group. */
@@ -32,19 +36,53 @@ record TrialWork(
         PolicyWork policies,
         NodeApi nodes,
         PodPatches patches,
+        GroupWriter writer,
         EventWriter events,
-        InstantSource clock)
+        InstantSource clock,
+        Memory memory)
         implements WriteScheduler.Work<GroupKey> {
     private static final Logger LOG = Logger.getLogger(TrialWork.class);
     private static final Turn SOON = new Turn.Nothing(Optional.of(Duration.ofSeconds(1)));
 
+    /** What is lost with the operator. A deletion that it has not seen counts as an eviction. */
+    static final class Memory {
+        private final Map<GroupKey, LeaderHistory> histories = new ConcurrentHashMap<>();
+        private final InverseIndex<GroupKey, String> deleted = new InverseIndex<>();
+    }
+
+    /** Returns the groups that need a turn. A deleted pod may be gone by then. */
+    Stream<GroupKey> podChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
+        after.filter(TrialWork::isDeleted)
+                .ifPresent(pod ->
+                        memory.deleted.set(GroupObjects.groupOf(pod), pod.uid().toString(), true));
+        return Stream.concat(before.stream(), after.stream())
+                .map(GroupObjects::groupOf)
+                .filter(group -> objects.hasTrials(group) || memory.histories.containsKey(group));
+    }
+
+    private static boolean isDeleted(PodInfo pod) {
+        return pod.terminating()
+                && pod.lead().trial().filter(trial -> !trial.isEvicted()).isPresent();
+    }
+
     @Override
     public Turn decide(GroupKey group) {
+        Optional<GroupObject> object =
+                objects.group(group).filter(one -> one.cluster().equals(Optional.of(cluster)));
+        List<RevisionStatus> stored =
+                object.map(one -> one.status().revisions()).orElse(List.of());
+        Set<String> deleted = Set.copyOf(memory.deleted.of(group));
+        deleted.stream()
+                .filter(uid -> stored.stream()
+                        .noneMatch(one -> one.pod() != null && one.pod().uid().equals(uid)))
+                .forEach(uid -> memory.deleted.set(group, uid, false));
         if (!objects.hasTrials(group)) {
+            memory.histories.remove(group);
             return Turn.Nothing.AT_ALL;
         }
         // an old view would make a trial fail that is going well
         if (!follower.isConnected() || !follower.read(MirroredGroups::isComplete)) {
+            memory.histories.remove(group);
             return SOON;
         }
         List<Contender> pods = follower.read(groups -> contenders(group, groups));
@@ -53,17 +91,39 @@ record TrialWork(
                 .filter(state ->
                         state instanceof PolicyState.InForce(Policy policy) && Boolean.TRUE.equals(policy.preempt()))
                 .isPresent();
-        return switch (new TrialDecision(pods, preempts, clock.instant()).next()) {
-            case Step.Annotate step -> new Turn.Write(() -> annotate(group, step));
-            case Step.MoveLead(PodInfo pod) ->
+        Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        LeaderHistory history =
+                memory.histories.getOrDefault(group, LeaderHistory.from(now)).next(pods, now);
+        memory.histories.put(group, history);
+        Revisions revisions = new Revisions(stored, pods, deleted, history, now);
+        // without an object, no trial can begin, but what the pods show still counts
+        Step next = object.isPresent()
+                ? new TrialDecision(revisions, preempts).next()
+                : new TrialDecision(new Revisions(revisions.next(), pods, deleted, history, now), preempts).act();
+        return switch (next) {
+            case Step.Store step ->
                 new Turn.Write(() -> {
-                    nodes.moveLead(group, pod.name())
-                            .ifPresent(
-                                    why -> LOG.debugf("%s: the lead does not move to %s: %s", group, pod.name(), why));
+                    writer.storeRevisions(object.orElseThrow(), step.revisions())
+                            .ifPresent(written -> {
+                                objects.groups().wrote(written);
+                                step.reports().forEach(report -> report(group, report));
+                            });
                     return Outcome.AGAIN;
                 });
-            case Step.Nothing(boolean isUnderWay) ->
-                isUnderWay || pods.stream().anyMatch(one -> !one.answers()) ? SOON : Turn.Nothing.AT_ALL;
+            case Step.Annotate step ->
+                new Turn.Write(() -> {
+                    patches.annotate(step.pod(), Map.of(step.key(), step.value()));
+                    return Outcome.AGAIN;
+                });
+            case Step.MoveLead(PodInfo pod, Optional<TrialReport> report) ->
+                new Turn.Write(() -> {
+                    nodes.moveLead(group, pod.name())
+                            .ifPresentOrElse(
+                                    why -> LOG.debugf("%s: the lead does not move to %s: %s", group, pod.name(), why),
+                                    () -> report.ifPresent(one -> report(group, one)));
+                    return Outcome.AGAIN;
+                });
+            case Step.Nothing(boolean isUnderWay) -> isUnderWay && !pods.isEmpty() ? SOON : Turn.Nothing.AT_ALL;
         };
     }
 
@@ -86,17 +146,9 @@ record TrialWork(
                 .toList();
     }
 
-    private Outcome annotate(GroupKey group, Step.Annotate step) {
-        PodInfo pod = step.pod();
-        if (patches.annotate(pod, Map.of(step.key(), step.value()))) {
-            ObjectReference regarding = objects.group(group)
-                    .map(GroupObject::reference)
-                    .orElseGet(() -> EventWriter.pod(
-                            pod.namespace(), pod.name(), pod.uid().toString()));
-            step.report()
-                    .ifPresent(report ->
-                            events.write(regarding, report.type(), "Trial", report.reason(), report.message()));
-        }
-        return Outcome.AGAIN;
+    private void report(GroupKey group, TrialReport report) {
+        objects.group(group)
+                .ifPresent(object ->
+                        events.write(object.reference(), report.type(), "Trial", report.reason(), report.message()));
     }
 }

@@ -1,7 +1,7 @@
 package io.groupmembership.operator.group;
 
 import io.groupmembership.crds.GroupState;
-import io.groupmembership.operator.group.TrialState.Phase;
+import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.injection.WaitingMessage;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,16 +27,20 @@ record WorkProblem(String reason, String message, String state, Optional<Instant
             List.of(GroupState.UNAVAILABLE, GroupState.DEGRADED, GroupState.HEALTHY);
 
     /** The worst come first, and among those the pods', because they name the cause behind what the nodes see. */
-    static List<WorkProblem> of(List<GroupProblem> reported, Optional<MirroredMember> leader, List<PodInfo> pods) {
+    static List<WorkProblem> of(
+            List<GroupProblem> reported,
+            Optional<MirroredMember> leader,
+            List<PodInfo> pods,
+            List<RevisionStatus> revisions) {
         // the report may be older than the view
         List<GroupProblem> current = reported.stream()
                 .filter(one -> !one.work().equals(GroupProblem.LEAD)
                         || Optional.ofNullable(one.incarnation()).equals(leader.map(MirroredMember::incarnation)))
                 .toList();
         return Stream.of(
-                        leader.flatMap(one -> ofLeader(one, pods, current)).stream(),
+                        leader.flatMap(one -> ofLeader(one, pods, current, revisions)).stream(),
                         current.stream().map(WorkProblem::ofNodes),
-                        ofTrials(pods).stream())
+                        ofTrials(pods, revisions).stream())
                 .flatMap(some -> some)
                 .sorted(Comparator.comparingInt(one -> WORST_FIRST.indexOf(one.state)))
                 .toList();
@@ -52,7 +58,7 @@ record WorkProblem(String reason, String message, String state, Optional<Instant
     }
 
     private static Optional<WorkProblem> ofLeader(
-            MirroredMember leader, List<PodInfo> pods, List<GroupProblem> reported) {
+            MirroredMember leader, List<PodInfo> pods, List<GroupProblem> reported, List<RevisionStatus> revisions) {
         if (leader.run() == 0) {
             // it need not be a pod with the label
             return Optional.empty();
@@ -80,33 +86,51 @@ record WorkProblem(String reason, String message, String state, Optional<Instant
         }
         boolean isExplained = reported.stream().anyMatch(one -> one.work().equals(GroupProblem.LEAD));
         // a pod on trial works, but is not ready for Kubernetes
-        boolean isOnTrial = pod.lead()
-                .trial()
-                .filter(trial -> TrialState.parse(trial.state()).phase().isUnderWay())
-                .isPresent();
+        boolean isOnTrial = revisions.stream()
+                .anyMatch(one ->
+                        Revisions.isOnTrial(one) && TrialReport.podOf(one).equals(pod.name()));
         return usesLead && !isExplained && !((pod.ready() || isOnTrial) && leader.isReady())
                 ? own("LeaderNotReady", "the pod" + name + " is not ready", state)
                 : Optional.empty();
     }
 
-    private static Optional<WorkProblem> ofTrials(List<PodInfo> pods) {
-        return pods.stream()
+    private static Optional<WorkProblem> ofTrials(List<PodInfo> pods, List<RevisionStatus> revisions) {
+        Set<String> present = pods.stream()
                 .filter(PodInfo::isWanted)
-                .flatMap(pod -> pod.lead().trial().flatMap(trial -> ofTrial(pod.name(), trial.state())).stream())
+                .flatMap(pod -> pod.lead().trial().stream())
+                .map(trial -> trial.revision().id())
+                .collect(Collectors.toSet());
+        return revisions.stream()
+                .filter(one -> present.contains(one.id()))
+                .flatMap(one -> ofTrial(one).stream())
                 .min(Comparator.comparingInt((WorkProblem one) -> WORST_FIRST.indexOf(one.state))
                         .thenComparing(WorkProblem::message));
     }
 
-    private static Optional<WorkProblem> ofTrial(String pod, String annotation) {
-        Phase phase = TrialState.parse(annotation).phase();
-        if (phase == Phase.FAILED) {
-            return own("TrialFailed", "the trial of " + pod + " " + annotation, GroupState.DEGRADED);
-        }
-        return own(
+    private static Optional<WorkProblem> ofTrial(RevisionStatus one) {
+        String pod = TrialReport.podOf(one);
+        return switch (one.phase()) {
+            case RevisionStatus.FAILED ->
+                own(
+                        "TrialFailed",
+                        "revision " + one.name() + " has failed its trial: " + one.message()
+                                + ". To try again, delete pod " + pod,
+                        GroupState.DEGRADED);
+            case RevisionStatus.WAITING, RevisionStatus.LEADING ->
+                own(
                         "OnTrial",
                         "pods of a new revision are not ready until " + pod + " has passed its trial",
-                        GroupState.HEALTHY)
-                .filter(_ -> phase.isUnderWay());
+                        GroupState.HEALTHY);
+            case RevisionStatus.UNTRIED ->
+                own("OnTrial", TrialReport.interruption(one), GroupState.HEALTHY)
+                        .filter(_ -> one.message() != null);
+            case RevisionStatus.PREVIEW ->
+                own(
+                        "Preview",
+                        "revision " + one.name() + " leads once the pods of the present one are gone",
+                        GroupState.HEALTHY);
+            default -> Optional.empty();
+        };
     }
 
     private static Optional<WorkProblem> own(String reason, String message, String state) {

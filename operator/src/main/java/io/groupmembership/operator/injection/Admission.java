@@ -144,6 +144,7 @@ final class Admission {
             patch = switch (decision) {
                 case Inject(InjectionPlan plan) -> PodMutator.patch(object, plan);
                 case Readmit(RestoredPod restored) -> PodMutator.patch(object, restored);
+                case InjectionDecision.RaiseCpu _ -> PodMutator.raiseCpu(object);
                 case AlreadyInjected _, NotOurs _, Refuse _ -> JSON.createArrayNode();
             };
         } catch (KubernetesClientException e) {
@@ -164,6 +165,7 @@ final class Admission {
                         name(object), known.namespace().name(), plan.cluster());
                 yield reviewed(patched(uid, patch, plan.warnings()), "injected");
             }
+            case InjectionDecision.RaiseCpu _ -> reviewed(patched(uid, patch, List.of()), "alreadyInjected");
             case AlreadyInjected() -> reviewed(allowed(uid), "alreadyInjected");
             case Readmit(RestoredPod restored) -> reviewed(patched(uid, patch, restored.warnings()), "alreadyInjected");
             case NotOurs(String why, boolean asked) -> {

@@ -3,7 +3,7 @@ package io.groupmembership.operator.injection;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +35,29 @@ import org.jspecify.annotations.Nullable;
  * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the kubelet
  * would run it only once.
  *
+ * <p>The pod's other containers may depend on the command, so their probes are forwarded too, where that is possible.
+ *
  * @param declared the original probes, for the sidecar
  * @param rewritten the new probes of each container, by their field
+ * @param atStart the arguments with which a container's launcher tries its command probes at each start
  */
-record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> rewritten) {
+record ContainerProbes(
+        List<Declared> declared, Map<String, Map<String, Probe>> rewritten, Map<String, List<String>> atStart) {
     static final String VARIABLE = "GM_FORWARD_PROBES";
 
-    private static final ObjectWriter JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builder()
             .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
-            .build()
-            .writer();
+            .build();
 
     /** For the way through the sidecar, which keeps the declared limit itself. */
     private static final int EXTRA_SECONDS = 2;
 
     private static final int USUAL_FAILURES = 3;
+    private static final Set<String> MESH_PROXIES = Set.of("istio-proxy", "linkerd-proxy");
+    private static final Set<String> KNOWN_FIELDS = Set.of("host", "httpHeaders", "path", "port", "scheme");
 
-    /** Times are seconds. A command has no scheme. */
+    /** Times are seconds. A command has no scheme. The member's readiness does not wait for an optional one. */
     record Declared(
             String container,
             String kind,
@@ -63,23 +70,47 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
             int period,
             int timeout,
             int successes,
-            int failures) {}
+            int failures,
+            @Nullable Boolean optional) {}
 
-    /** @param problems gets a phrase for each probe that can't be forwarded */
-    static ContainerProbes of(Pod pod, Consumer<String> problems) {
+    /**
+     * @param isExtended whether to use what sidecars up to 0.3.0 lack
+     * @param problems gets a phrase for each probe of a member container that can't be forwarded
+     */
+    static ContainerProbes of(Pod pod, boolean isExtended, Consumer<String> problems) {
         List<Declared> declared = new ArrayList<>();
         Map<String, Map<String, Probe>> rewritten = new TreeMap<>();
-        for (Container container : MemberPod.members(pod)) {
-            probes(container)
-                    .forEach((kind, probe) -> declared.add(declared(
+        Map<String, List<String>> atStart = new TreeMap<>();
+        for (Container container : MemberPod.containers(pod)) {
+            String name = container.getName();
+            boolean isMember = MemberPod.memberContainers(pod).contains(name);
+            List<String> found = new ArrayList<>();
+            List<Declared> own = probes(container).entrySet().stream()
+                    .map(probe -> declared(
                             container,
-                            kind,
-                            probe,
-                            phrase -> problems.accept("the " + kind + "Probe of container "
-                                    + Refusal.quoted(container.getName()) + " " + phrase))));
-            rewritten.put(container.getName(), rewritten(container));
+                            probe.getKey(),
+                            probe.getValue(),
+                            isMember,
+                            phrase -> found.add("the " + probe.getKey() + "Probe of container " + Refusal.quoted(name)
+                                    + " " + phrase)))
+                    .toList();
+            if (isMember || (isExtended && !own.isEmpty() && found.isEmpty() && !MESH_PROXIES.contains(name))) {
+                found.forEach(problems);
+                declared.addAll(own);
+                rewritten.put(name, rewritten(container));
+            }
+            List<String> startup = words(container.getStartupProbe());
+            List<String> readiness = words(container.getReadinessProbe());
+            if (isExtended && !(startup.isEmpty() && readiness.isEmpty())) {
+                atStart.put(name, Launcher.probe("/probes/" + name + "/start", startup, readiness));
+            }
         }
-        return new ContainerProbes(List.copyOf(declared), rewritten);
+        return new ContainerProbes(List.copyOf(declared), rewritten, atStart);
+    }
+
+    static boolean areInMembers(Pod pod) {
+        return MemberPod.members(pod).stream()
+                .anyMatch(container -> !probes(container).isEmpty());
     }
 
     private static SequencedMap<String, Probe> probes(Container container) {
@@ -102,7 +133,8 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
                 .map(kind -> kind + "Probe");
     }
 
-    private static Declared declared(Container container, String kind, Probe probe, Consumer<String> problems) {
+    static Declared declared(
+            Container container, String kind, Probe probe, boolean isMember, Consumer<String> problems) {
         String scheme = null;
         String host = null;
         Integer port = null;
@@ -122,6 +154,17 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
         } else if (words(probe).isEmpty()) {
             problems.accept("must use httpGet, tcpSocket or exec");
         }
+        Stream.of(get, probe.getTcpSocket())
+                .filter(Objects::nonNull)
+                .flatMap(action -> JSON.<JsonNode>valueToTree(action).propertyStream())
+                .filter(field -> !KNOWN_FIELDS.contains(field.getKey()))
+                .forEach(field -> problems.accept(
+                        "has the field " + Refusal.quoted(field.getKey()) + ", which the sidecar does not support"));
+        // another container has usually run for long, so it must not delay a failover or a trial
+        boolean isOptional = !isMember
+                && (scheme == null
+                        || !kind.equals("readiness")
+                        || !words(container.getStartupProbe()).isEmpty());
         return new Declared(
                 container.getName(),
                 kind,
@@ -130,11 +173,17 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
                 port,
                 path,
                 headers,
-                orUsual(probe.getInitialDelaySeconds(), 0),
+                isMember || kind.equals("liveness") ? orUsual(probe.getInitialDelaySeconds(), 0) : 0,
                 orUsual(probe.getPeriodSeconds(), 10),
                 timeout(probe),
                 orUsual(probe.getSuccessThreshold(), 1),
-                orUsual(probe.getFailureThreshold(), USUAL_FAILURES));
+                orUsual(probe.getFailureThreshold(), USUAL_FAILURES)
+                        + (isMember || !kind.equals("startup")
+                                ? 0
+                                : Math.ceilDiv(
+                                        orUsual(probe.getInitialDelaySeconds(), 0),
+                                        orUsual(probe.getPeriodSeconds(), 10))),
+                isOptional ? true : null);
     }
 
     private static @Nullable String host(@Nullable String host, Consumer<String> problems) {
@@ -225,13 +274,13 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
                         .build()
                 : forwarded
                         .withNewExec()
-                        .withCommand(Launcher.probe(path, ofStartup, words(probe)))
+                        .withCommand(Launcher.command(Launcher.probe(path, ofStartup, words(probe))))
                         .endExec()
                         .build();
     }
 
-    private static List<String> words(Probe probe) {
-        return probe.getExec() == null
+    static List<String> words(@Nullable Probe probe) {
+        return probe == null || probe.getExec() == null
                 ? List.of()
                 : MemberPod.orEmpty(probe.getExec().getCommand());
     }
@@ -245,11 +294,11 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
     }
 
     /** The sidecar's variables. */
-    SequencedMap<String, String> settings() {
+    static SequencedMap<String, String> settings(String variable, List<Declared> declared) {
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         if (!declared.isEmpty()) {
             try {
-                settings.put(VARIABLE, JSON.writeValueAsString(declared));
+                settings.put(variable, JSON.writeValueAsString(declared));
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException(e);
             }
@@ -259,8 +308,11 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
     }
 
     Duration longestDelay() {
-        return Duration.ofSeconds(
-                declared.stream().mapToInt(Declared::delay).max().orElse(0));
+        return Duration.ofSeconds(declared.stream()
+                .filter(probe -> probe.optional == null)
+                .mapToInt(Declared::delay)
+                .max()
+                .orElse(0));
     }
 
     /** How long the probes allow a good start to take. */
@@ -271,8 +323,10 @@ record ContainerProbes(List<Declared> declared, Map<String, Map<String, Probe>> 
     private Duration longest(boolean ofStartup) {
         return Duration.ofSeconds(declared.stream()
                 .filter(probe -> probe.kind().equals("startup") == ofStartup)
-                .mapToLong(probe ->
-                        probe.delay() + (long) probe.period() * (ofStartup ? probe.failures() : probe.successes()))
+                .mapToLong(probe -> probe.delay()
+                        + (ofStartup
+                                ? (long) Math.max(probe.period(), probe.timeout()) * probe.failures()
+                                : (long) probe.period() * probe.successes()))
                 .max()
                 .orElse(0));
     }

@@ -5,9 +5,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -20,11 +23,11 @@ final class EntryPoint {
     private EntryPoint() {}
 
     /**
-     * The command for the member container that has none. As in Kubernetes, a container's own command comes first.
+     * The commands for the member containers that have none. As in Kubernetes, a container's own command comes first.
      *
      * @param problems gets a phrase for each mistake
      */
-    static List<String> of(Pod pod, Consumer<String> problems) {
+    static Map<String, List<String>> of(Pod pod, Consumer<String> problems) {
         List<Container> lacking = MemberPod.members(pod).stream()
                 .filter(container -> MemberPod.orEmpty(container.getCommand()).isEmpty())
                 .toList();
@@ -32,9 +35,10 @@ final class EntryPoint {
                 .map(container -> Refusal.quoted(container.getName()))
                 .collect(Collectors.joining(", "));
         String text = MemberPod.annotations(pod).get(KEY);
-        if (lacking.size() > 1) {
-            problems.accept(
-                    "containers " + names + " need a command; the annotation " + KEY + " can stand for only one");
+        JsonNode value = parsed(text == null ? "" : text);
+        if (lacking.size() > 1 && !value.isObject()) {
+            problems.accept("containers " + names + " need a command. Set the annotation " + KEY
+                    + " to a JSON object with a list for each of these names");
         } else if (text == null && !lacking.isEmpty()) {
             String image = String.valueOf(lacking.getFirst().getImage());
             problems.accept("container " + names + " needs a command. Set the annotation " + KEY
@@ -45,27 +49,35 @@ final class EntryPoint {
                     + MemberPod.CONTAINERS_ANNOTATION);
         }
         if (text == null) {
-            return List.of();
+            return Map.of();
         }
-        List<String> words = words(text);
-        if (words.isEmpty() || words.getFirst().isEmpty()) {
+        Map<String, List<String>> commands = new TreeMap<>();
+        lacking.forEach(
+                one -> commands.put(one.getName(), words(value.isObject() ? value.path(one.getName()) : value)));
+        if (value.isObject() ? commands.containsValue(List.of()) : words(value).isEmpty()) {
             problems.accept("annotation " + KEY
-                    + " must be a JSON list of strings, as in [\"/bin/server\", \"--verbose\"], not "
-                    + Refusal.quoted(text));
+                    + (value.isObject() ? " must have, for each of " + names + "," : " must be")
+                    + " a JSON list of strings, as in [\"/bin/server\", \"--verbose\"], not " + Refusal.quoted(text));
         }
-        // Kubernetes replaces $(NAME) in a command, but not in an ENTRYPOINT
-        return words.stream().map(word -> word.replace("$", "$$")).toList();
+        return commands;
     }
 
-    /** Empty if it is not a list of strings. */
-    private static List<String> words(String text) {
+    /** Empty if it is not a command. Kubernetes replaces $(NAME) in a command, but not in an ENTRYPOINT. */
+    private static List<String> words(JsonNode list) {
+        return list.isArray()
+                        && list.valueStream().allMatch(JsonNode::isTextual)
+                        && !list.path(0).asText().isEmpty()
+                ? list.valueStream()
+                        .map(word -> word.asText().replace("$", "$$"))
+                        .toList()
+                : List.of();
+    }
+
+    private static JsonNode parsed(String text) {
         try {
-            JsonNode list = JSON.readTree(text);
-            return list.isArray() && list.valueStream().allMatch(JsonNode::isTextual)
-                    ? list.valueStream().map(JsonNode::asText).toList()
-                    : List.of();
+            return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            return List.of();
+            return MissingNode.getInstance();
         }
     }
 }

@@ -36,6 +36,9 @@ public sealed interface InjectionDecision {
 
     record AlreadyInjected() implements InjectionDecision {}
 
+    /** The pod has its sidecar, to which another webhook has given too little CPU. */
+    record RaiseCpu() implements InjectionDecision {}
+
     record Readmit(RestoredPod pod) implements InjectionDecision {}
 
     /**
@@ -51,7 +54,7 @@ public sealed interface InjectionDecision {
         return switch (this) {
             case Inject(InjectionPlan plan) -> Optional.of(plan.cluster());
             case Readmit(RestoredPod restored) -> Optional.of(restored.cluster());
-            case AlreadyInjected _ -> MemberPod.sidecarCluster(pod);
+            case AlreadyInjected _, RaiseCpu _ -> MemberPod.sidecarCluster(pod);
             case NotOurs _, Refuse _ -> Optional.empty();
         };
     }
@@ -79,7 +82,12 @@ public sealed interface InjectionDecision {
                 if (joins.isPresent()) {
                     ClusterChoice.checkStays(joins.get(), ofPods);
                 }
-                return decision;
+                boolean isStarved = restored.isEmpty()
+                        && clusters.stream()
+                                .anyMatch(one -> joins.equals(Optional.of(ClusterKey.of(one)))
+                                        && SidecarResources.isStarved(
+                                                one.getSpec().sidecarOrDefault().resourcesOrDefault(), pod));
+                return isStarved ? new RaiseCpu() : decision;
             }
             PodRules.checkGroup(group.get());
             PodRules.check(pod, SidecarPorts.of(pod));
@@ -90,7 +98,7 @@ public sealed interface InjectionDecision {
                     clusters,
                     ofPods,
                     known.groups().apply(group.get()).ties());
-            return new Inject(plan(pod, group.get(), known, options, cluster, settings));
+            return new Inject(plan(pod, group.get(), known, cluster, settings));
         } catch (RefusedException e) {
             return new Refuse(e.refusal());
         }
@@ -100,7 +108,6 @@ public sealed interface InjectionDecision {
             Pod pod,
             String group,
             ClusterDirectory.Reading.Known known,
-            MemberOptions options,
             GroupMembershipCluster cluster,
             InjectionSettings settings)
             throws RefusedException {
@@ -109,6 +116,7 @@ public sealed interface InjectionDecision {
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage() : template.image();
+        MemberOptions options = MemberOptions.read(pod, Launcher.isCurrent(image, settings.sidecarImage()));
         SidecarPorts ports = SidecarPorts.of(pod);
         boolean forwardsProbes = options.whileLeader()
                 .filter(run -> !run.probes().declared().isEmpty())
@@ -117,9 +125,7 @@ public sealed interface InjectionDecision {
                 forwardsProbes ? List.of(ports.heartbeat(), MemberPod.FORWARD_PORT) : List.of(ports.heartbeat());
         Map<String, String> annotations =
                 new TreeMap<>(MeshAnnotations.of(MemberPod.annotations(pod), namespace, inbound));
-        options.whileLeader()
-                .flatMap(WhileLeader::trial)
-                .ifPresent(trial -> annotations.put(PodTrial.LIMIT_ANNOTATION, DurationAnnotation.text(trial.limit())));
+        options.whileLeader().ifPresent(run -> annotations.putAll(run.annotations()));
         annotations.put(MemberPod.INJECTED_ANNOTATION, image);
         if (options.cluster().isEmpty()) {
             annotations.put(MemberPod.CLUSTER_ANNOTATION, key.seenFrom(namespace.name()));
@@ -137,7 +143,9 @@ public sealed interface InjectionDecision {
                 template.imagePullPolicyOrDefault(),
                 template.imagePullSecrets(),
                 SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat),
+                SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
+                !SidecarUser.isOnOpenShift(pod),
                 !IstioProxy.isAddedTo(pod, namespace)
                         && options.whileLeader()
                                 .filter(run -> run.startsOnlyLaunchers(pod))
@@ -159,7 +167,9 @@ public sealed interface InjectionDecision {
                                         .flatMap(Optional::stream),
                                 options.whileLeader().stream()
                                         .flatMap(run -> WhileLeader.warnings(
-                                                pod, run.trial().isPresent())
+                                                pod,
+                                                run.trial().isPresent(),
+                                                !run.hooks().declared().isEmpty())
                                                 .stream()))
                         .toList());
     }

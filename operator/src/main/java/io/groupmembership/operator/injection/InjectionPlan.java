@@ -2,6 +2,7 @@ package io.groupmembership.operator.injection;
 
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.groupmembership.crds.ImagePullPolicy;
 import io.groupmembership.crds.SidecarTemplate.Readiness;
@@ -17,7 +18,9 @@ import java.util.TreeMap;
  *
  * @param identity how the sidecar verifies the nodes, and identifies itself to them
  * @param pullSecrets for the image, in the namespace of the pod
+ * @param podResources the new amounts in the pod's own {@code spec.resources}, by their paths below that
  * @param user of the sidecar; empty if Kubernetes chooses it
+ * @param setsSeccomp false on OpenShift, where some constraints refuse every profile, and the others add one
  * @param startupProbe whether the application starts only once the sidecar answers
  * @param nodesAlias the address of the nodes, for a pod without the cluster's DNS
  * @param applicationPort the application's port on the pod's address
@@ -35,7 +38,9 @@ public record InjectionPlan(
         ImagePullPolicy imagePullPolicy,
         List<LocalObjectReference> pullSecrets,
         ResourceRequirements resources,
+        Map<String, Quantity> podResources,
         Optional<Long> user,
+        boolean setsSeccomp,
         boolean startupProbe,
         Readiness readiness,
         SidecarPorts ports,

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -23,9 +24,6 @@ final class Launcher {
     private static final String IN_IMAGE = "/app/gm-launcher";
     private static final String DIRECTORY = "/.groupmembership";
     private static final String PATH = DIRECTORY + "/gm-launcher";
-
-    /** Goes in front of the container's command. */
-    static final List<String> WORDS = List.of(PATH, "--port", Integer.toString(MemberPod.LOCAL_API_PORT), "--");
 
     private Launcher() {}
 
@@ -47,12 +45,43 @@ final class Launcher {
                 .build();
     }
 
-    /** Stands in for the commands of a startup probe and of another probe; either may be empty. */
+    /**
+     * Goes in front of the container's command.
+     *
+     * @param probe the arguments for the probes at each start; may be empty
+     * @param hook the arguments for the preStop hook; may be empty
+     */
+    static List<String> words(List<String> probe, List<String> hook) {
+        List<String> words = new ArrayList<>(List.of(PATH, "--port", Integer.toString(MemberPod.LOCAL_API_PORT)));
+        // Kubernetes replaces $(NAME) in a command and in a probe, but not in a hook
+        for (List<String> more : List.of(
+                probe, hook.stream().map(word -> word.replace("$", "$$")).toList())) {
+            if (!more.isEmpty()) {
+                words.addAll(List.of("--with", Integer.toString(more.size())));
+                words.addAll(more);
+            }
+        }
+        words.add("--");
+        return words;
+    }
+
+    static List<String> command(List<String> arguments) {
+        return Stream.concat(Stream.of(PATH), arguments.stream()).toList();
+    }
+
+    /** The arguments that stand in for the commands of a startup probe and of another probe; either may be empty. */
     static List<String> probe(String path, List<String> ofStartup, List<String> own) {
+        return arguments("--probe", path, ofStartup, own);
+    }
+
+    static List<String> hook(String container, List<String> command) {
+        return arguments("--hook", "/probes/" + container + "/prestop", List.of(), command);
+    }
+
+    private static List<String> arguments(String option, String path, List<String> ofStartup, List<String> own) {
         return Stream.of(
                         List.of(
-                                PATH,
-                                "--probe",
+                                option,
                                 Integer.toString(MemberPod.FORWARD_PORT),
                                 path,
                                 Integer.toString(ofStartup.size())),
@@ -60,6 +89,15 @@ final class Launcher {
                         own)
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Whether this image is known to be of our own release. A cluster may name an older one, with fewer options. */
+    static boolean isCurrent(String image, String ours) {
+        return image.equals(ours) || (!tag(ours).isEmpty() && tag(image).equals(tag(ours)));
+    }
+
+    private static String tag(String image) {
+        return image.replaceFirst("@.*", "").replaceFirst(".*/", "").replaceFirst("[^:]*", "");
     }
 
     /** In memory, because the cluster autoscaler does not move pods with other local storage. */

@@ -60,6 +60,10 @@ record MemberOptions(
             .toList();
 
     static MemberOptions read(Pod pod) throws RefusedException {
+        return read(pod, true);
+    }
+
+    static MemberOptions read(Pod pod, boolean hasCurrentSidecar) throws RefusedException {
         Map<String, String> annotations = new TreeMap<>(MemberPod.annotations(pod));
         refuseUnknown(annotations);
         checkContainers(pod, annotations.get(MemberPod.CONTAINERS_ANNOTATION));
@@ -75,7 +79,7 @@ record MemberOptions(
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
-                WhileLeader.read(pod));
+                WhileLeader.read(pod, hasCurrentSidecar));
     }
 
     /** The priority is an entry of the metadata, which sidecars of all releases pass on. */

@@ -37,6 +37,13 @@ public final class MemberPod {
     public static final String PORT_ANNOTATION = ApiGroup.NAME + "/port";
     public static final String CONTAINERS_ANNOTATION = PodRun.CONTAINERS_ANNOTATION;
     public static final String LEAD_ANNOTATION = PodRun.LEAD_ANNOTATION;
+
+    /** The webhook writes this for {@code ready} if the command runs only on the leader: the nodes would wait for it to be ready first. */
+    public static final String LEAD_WHILE_READY = "while-ready";
+
+    /** A ReplicaSet removes the pods with the lowest cost first. */
+    public static final String DELETION_COST_ANNOTATION = "controller.kubernetes.io/pod-deletion-cost";
+
     public static final String DRAIN_ANNOTATION = ApiGroup.NAME + "/drain";
     public static final String PRIORITY_ANNOTATION = LeadPriority.KEY;
     public static final String METADATA_ANNOTATION = ApiGroup.NAME + "/metadata";
@@ -107,6 +114,11 @@ public final class MemberPod {
     /** Whether the sidecar of an injected pod checks the application. */
     public static boolean isChecked(Pod pod) {
         return sidecarHas(pod, CHECK_VARIABLE) || sidecarHas(pod, ContainerProbes.VARIABLE);
+    }
+
+    /** Whether its launcher runs a preStop hook before it stops the command. */
+    public static boolean hasHook(Pod pod) {
+        return sidecarHas(pod, PreStopHooks.VARIABLE);
     }
 
     private static boolean sidecarHas(Pod pod, String variable) {

@@ -32,7 +32,9 @@ record PodAnnotation(String name, String value, String meaning) {
                     "`none` or `member`",
                     "With `member`, the pod is ready only while it is a member. Default: the cluster's `spec.sidecar.readiness`."),
             new PodAnnotation(
-                    "lead", "`ready`", "The pod [leads](../pods.md#who-leads) and gets shards only while it is ready."),
+                    "lead",
+                    "`ready`",
+                    "The pod [leads](../pods.md#who-leads) and gets shards only while it is ready. With `run`, a leader that [stays unready](../charts.md#an-unready-leader) hands over."),
             new PodAnnotation(
                     "priority",
                     "`\"10\"`",
@@ -55,11 +57,11 @@ record PodAnnotation(String name, String value, String meaning) {
             new PodAnnotation(
                     "command",
                     "a list in JSON",
-                    "The image's [`ENTRYPOINT`](../charts.md#set-the-values), for a container without `command`."),
+                    "The image's [`ENTRYPOINT`](../charts.md#set-the-values), for a container without `command`. For several, an object with a list for each name."),
             new PodAnnotation(
                     "trial",
-                    "`\"true\"` or `\"false\"`",
-                    "Whether a new revision must pass a [trial](../charts.md#the-trial) as the leader."),
+                    "`\"true\"`, `\"false\"` or `wait`",
+                    "Whether a new revision must pass a [trial](../charts.md#the-trial) as the leader, or [waits](../charts.md#previews-and-canaries) until the old one is gone."),
             new PodAnnotation(
                     "trial-time", "a duration", "How long its command must run and be ready. Default: `10s`."),
             new PodAnnotation("trial-limit", "a duration", "How long it may lead until it has done so."),

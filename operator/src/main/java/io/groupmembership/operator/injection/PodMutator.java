@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 
 /**
  * Converts a plan to a JSON patch (RFC 6902). For a new pod, it adds the sidecar and what that needs, and
- * replaces nothing but probes. It is based on the original JSON, so fields that our model does not know are kept.
+ * replaces nothing but probes, preStop hooks and the pod's own resources. It is based on the original JSON, so fields that our model does not know are kept.
  */
 final class PodMutator {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -38,12 +38,29 @@ final class PodMutator {
         append(patch, pod, "/spec/hostAliases", plan.nodesAlias().stream().toList());
         append(patch, pod, "/spec/volumes", volumes);
         addPullSecrets(patch, pod, plan);
+        plan.podResources().forEach((path, amount) -> add(patch, "/spec/resources/" + path, JSON.valueToTree(amount)));
         if (pod.path("metadata").path("annotations").isObject()) {
             for (Map.Entry<String, String> entry : plan.annotations().entrySet()) {
                 add(patch, "/metadata/annotations/" + escaped(entry.getKey()), JSON.valueToTree(entry.getValue()));
             }
         } else {
             add(patch, "/metadata/annotations", JSON.valueToTree(plan.annotations()));
+        }
+        return patch;
+    }
+
+    static ArrayNode raiseCpu(JsonNode pod) {
+        ArrayNode patch = JSON.createArrayNode();
+        int index = pod.at("/spec/initContainers")
+                .valueStream()
+                .map(one -> one.path("name").asText())
+                .toList()
+                .indexOf(MemberPod.SIDECAR_NAME);
+        for (String kind : List.of("limits", "requests")) {
+            add(
+                    patch,
+                    "/spec/initContainers/" + index + "/resources/" + kind + "/cpu",
+                    JSON.valueToTree(SidecarResources.LEAST_CPU));
         }
         return patch;
     }
@@ -106,11 +123,19 @@ final class PodMutator {
             String path = "/spec/containers/" + i;
             String name = pod.at(path + "/name").asText();
             if (run.containers().contains(name)) {
-                List<String> words = new ArrayList<>(Launcher.WORDS);
-                if (pod.at(path + "/command").isEmpty()) {
-                    words.addAll(run.entryPoint());
-                }
+                List<String> hook = run.hooks().arguments().getOrDefault(name, List.of());
+                List<String> words =
+                        new ArrayList<>(Launcher.words(run.probes().atStart().getOrDefault(name, List.of()), hook));
+                words.addAll(run.entryPoints().getOrDefault(name, List.of()));
                 prepend(patch, pod, path + "/command", words);
+                if (!hook.isEmpty()) {
+                    add(
+                            patch,
+                            path + "/lifecycle/preStop",
+                            JSON.valueToTree(Map.of("exec", Map.of("command", Launcher.command(hook)))));
+                }
+            }
+            if (run.probes().rewritten().containsKey(name)) {
                 append(patch, pod, path + "/volumeMounts", List.of(Launcher.mount(true)));
                 run.probes()
                         .rewritten()

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 
@@ -23,7 +22,7 @@ import java.util.SequencedMap;
  * @param limit how long after it has got the lead it must have done so
  */
 public record PodTrial(Duration time, Duration limit) {
-    /** The operator's annotation for the state of a trial. The sidecar reads it. */
+    /** The operator's annotation that tells the sidecar that its revision has passed. */
     public static final String STATE_ANNOTATION = ApiGroup.NAME + "/trial-state";
 
     /** The operator's annotation that drains a pod because of a trial. */
@@ -33,6 +32,9 @@ public record PodTrial(Duration time, Duration limit) {
     static final String SWITCH_ANNOTATION = ApiGroup.NAME + "/trial";
     static final String TIME_ANNOTATION = ApiGroup.NAME + "/trial-time";
     static final List<String> KEYS = List.of(SWITCH_ANNOTATION, LIMIT_ANNOTATION, TIME_ANNOTATION);
+
+    /** With this value of the switch, a new revision leads only once the pods of the present one are gone. */
+    static final String WAIT = "wait";
 
     private static final String NAME = "groupmembership-trial";
     private static final String DIRECTORY = "/var/run/groupmembership-trial";
@@ -44,14 +46,14 @@ public record PodTrial(Duration time, Duration limit) {
     private static final Duration LEAST_SPARE = Duration.ofSeconds(5);
 
     /**
-     * @param isUsual whether the pod has a trial unless its annotation says otherwise
+     * The terms for a new pod, whether or not it {@link #isOn}.
+     *
      * @param delay before its last probe begins
      * @param startTime what the pod allows for a good start
      */
-    static Optional<PodTrial> read(Pod pod, boolean isUsual, Duration delay, Duration startTime)
-            throws RefusedException {
+    static PodTrial read(Pod pod, Duration delay, Duration startTime) throws RefusedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
-        MemberOptions.checkWord(annotations, SWITCH_ANNOTATION, List.of("true", "false"));
+        MemberOptions.checkWord(annotations, SWITCH_ANNOTATION, List.of("true", "false", WAIT));
         Duration time = DurationAnnotation.read(annotations, TIME_ANNOTATION).orElse(USUAL_TIME);
         Duration limit = DurationAnnotation.read(annotations, LIMIT_ANNOTATION)
                 .orElse(startTime.plus(time).plus(SPARE));
@@ -63,20 +65,48 @@ public record PodTrial(Duration time, Duration limit) {
                             + DurationAnnotation.text(least)
                             + ": it includes the delays of the probes, and the time that the command must work");
         }
-        boolean isOn = annotations.containsKey(SWITCH_ANNOTATION)
-                ? annotations.get(SWITCH_ANNOTATION).equals("true")
-                : isUsual;
-        return isOn && revision(pod).isPresent() ? Optional.of(new PodTrial(time, limit)) : Optional.empty();
+        return new PodTrial(time, limit);
+    }
+
+    /** @param isUsual whether the pod has a trial unless its annotation says otherwise */
+    static boolean isOn(Pod pod, boolean isUsual) {
+        return PodRevision.of(pod).isPresent()
+                && !waitsByDefault(pod)
+                && MemberPod.annotations(pod)
+                        .getOrDefault(SWITCH_ANNOTATION, String.valueOf(isUsual))
+                        .equals("true");
+    }
+
+    /** Argo Rollouts starts previews and canaries, which must not do production's work. */
+    static boolean waitsByDefault(Pod pod) {
+        return MemberPod.labels(pod).containsKey(PodRevision.ARGO_LABEL)
+                && !MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION);
+    }
+
+    /** For an injected pod. */
+    public static boolean waits(Pod pod) {
+        return WAIT.equals(MemberPod.annotations(pod).get(SWITCH_ANNOTATION))
+                && MemberPod.runsWhileLeader(pod)
+                && of(pod).isEmpty()
+                && PodRevision.of(pod).isPresent();
+    }
+
+    /** How long the command of an injected pod may take to start. */
+    public static Duration limitOf(Pod pod) {
+        return limitOf(pod, USUAL_TIME);
+    }
+
+    private static Duration limitOf(Pod pod, Duration time) {
+        return Optional.ofNullable(MemberPod.annotations(pod).get(LIMIT_ANNOTATION))
+                .flatMap(PodTrial::parsed)
+                .orElse(time.plus(SPARE));
     }
 
     /** The trial that the webhook has given a pod. Its limit may have been changed since. */
     public static Optional<PodTrial> of(Pod pod) {
         return MemberPod.sidecarSetting(pod, TIME_VARIABLE)
                 .flatMap(PodTrial::parsed)
-                .map(time -> new PodTrial(
-                        time,
-                        parsed(MemberPod.annotations(pod).getOrDefault(LIMIT_ANNOTATION, ""))
-                                .orElse(time.plus(SPARE))));
+                .map(time -> new PodTrial(time, limitOf(pod, time)));
     }
 
     private static Optional<Duration> parsed(String text) {
@@ -87,20 +117,12 @@ public record PodTrial(Duration time, Duration limit) {
         }
     }
 
-    /** What the pods of one template share. Empty for a pod that no roll-out replaces, such as that of a Job. */
-    public static Optional<String> revision(Pod pod) {
-        boolean staysUp = Objects.requireNonNullElse(MemberPod.spec(pod).getRestartPolicy(), "Always")
-                .equals("Always");
-        return MemberPod.orEmpty(pod.getMetadata().getOwnerReferences()).stream()
-                .filter(owner -> staysUp && Boolean.TRUE.equals(owner.getController()))
-                .findFirst()
-                .map(owner ->
-                        owner.getUid() + "/" + MemberPod.labels(pod).getOrDefault("controller-revision-hash", ""));
-    }
-
     /** For a pod that could have a trial, and whose author has not decided. */
     static Optional<String> warning(Pod pod, boolean hasTrial) {
-        return hasTrial || revision(pod).isEmpty() || MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION)
+        return hasTrial
+                        || PodRevision.of(pod).isEmpty()
+                        || waitsByDefault(pod)
+                        || MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION)
                 ? Optional.empty()
                 : Optional.of(
                         "a broken release can replace this one, because standbys are ready without having run: set the annotation "

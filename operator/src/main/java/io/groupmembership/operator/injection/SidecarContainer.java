@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.groupmembership.crds.SidecarTemplate.Readiness;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +45,7 @@ final class SidecarContainer {
                 .withNewCapabilities()
                 .addToDrop("ALL")
                 .endCapabilities()
-                .withNewSeccompProfile()
-                .withType("RuntimeDefault")
-                .endSeccompProfile()
+                .withSeccompProfile(plan.setsSeccomp() ? new SeccompProfile(null, "RuntimeDefault") : null)
                 .endSecurityContext();
         if (plan.startupProbe()) {
             // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each

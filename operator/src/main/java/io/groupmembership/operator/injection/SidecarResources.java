@@ -1,12 +1,15 @@
 package io.groupmembership.operator.injection;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.groupmembership.crds.Heartbeat;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -24,12 +27,13 @@ import org.jspecify.annotations.Nullable;
  *       of 100m stops a busy process for 90 ms at a time. A CPU limit in the template turns this off.
  *   <li>A Guaranteed pod (every container has both limits, and equal requests) stays Guaranteed: the sidecar's requests
  *       then equal its limits.
- *   <li>If the pod itself limits a resource ({@code spec.resources}), the sidecar specifies nothing for it, because the
- *       containers together may not request more than the pod.
+ *   <li>If the pod itself limits a resource ({@code spec.resources}), the sidecar specifies nothing for it, and its
+ * share is added to the pod's amounts.
  * </ul>
  */
 final class SidecarResources {
-    private static final Map<String, String> LEAST_LIMITS = Map.of("cpu", "100m", "memory", "96Mi");
+    static final String LEAST_CPU = "100m";
+    private static final Map<String, String> LEAST_LIMITS = Map.of("cpu", LEAST_CPU, "memory", "96Mi");
 
     private static final long SHORT_MILLIS = 1_000;
     private static final String SHORT_CPU_REQUEST = "50m";
@@ -74,6 +78,52 @@ final class SidecarResources {
                 .withRequests(requests)
                 .withLimits(limits)
                 .build();
+    }
+
+    /** The pod's own requests and limits with the sidecar's share, by paths such as {@code limits/memory}. */
+    static Map<String, Quantity> ofPod(ResourceRequirements template, Pod pod, Heartbeat heartbeat) {
+        ResourceRequirements own =
+                Objects.requireNonNullElseGet(MemberPod.spec(pod).getResources(), ResourceRequirements::new);
+        Map<String, Quantity> amounts = new TreeMap<>();
+        LEAST_LIMITS.forEach((resource, usual) -> {
+            String least = resource.equals("cpu") && heartbeat.intervalMillisOrDefault() < SHORT_MILLIS
+                    ? SHORT_CPU_LIMIT
+                    : usual;
+            Optional<Quantity> request =
+                    Optional.ofNullable(orEmpty(template.getRequests()).get(resource));
+            Quantity limit = orEmpty(template.getLimits()).getOrDefault(resource, larger(new Quantity(least), request));
+            Optional.ofNullable(orEmpty(own.getLimits()).get(resource))
+                    .filter(amount -> amount.getNumericalAmount().signum() > 0)
+                    .ifPresent(amount -> amounts.put("limits/" + resource, sum(amount, limit)));
+            Optional.ofNullable(orEmpty(own.getRequests()).get(resource))
+                    .filter(amount -> amount.getNumericalAmount().signum() > 0)
+                    .ifPresent(amount -> amounts.put(
+                            "requests/" + resource,
+                            sum(amount, isFixed(resource, own) ? limit : request.orElse(limit))));
+        });
+        return amounts;
+    }
+
+    private static Quantity sum(Quantity one, Quantity other) {
+        BigDecimal sum = one.getNumericalAmount().add(other.getNumericalAmount());
+        BigDecimal[] mebibytes = sum.divideAndRemainder(BigDecimal.valueOf(1 << 20));
+        return new Quantity(
+                mebibytes[1].signum() == 0
+                        ? mebibytes[0].toBigInteger() + "Mi"
+                        : sum.stripTrailingZeros().toPlainString());
+    }
+
+    /** Whether the sidecar's small CPU request was made its limit after the injection. It would take over a minute to join. */
+    static boolean isStarved(ResourceRequirements template, Pod pod) {
+        return !orEmpty(template.getLimits()).containsKey("cpu")
+                && MemberPod.sidecar(pod)
+                        .map(Container::getResources)
+                        .filter(own -> isFixed("cpu", own))
+                        .map(own -> orEmpty(own.getRequests()).get("cpu"))
+                        .filter(cpu ->
+                                cpu.equals(orEmpty(template.getRequests()).get("cpu"))
+                                        && cpu.compareTo(new Quantity(LEAST_CPU)) < 0)
+                        .isPresent();
     }
 
     private static Quantity larger(Quantity one, Optional<Quantity> other) {

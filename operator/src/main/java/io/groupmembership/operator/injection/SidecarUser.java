@@ -18,8 +18,12 @@ final class SidecarUser {
 
     /** Empty if Kubernetes chooses the user. */
     static Optional<Long> of(Pod pod) {
-        boolean chosen = MemberPod.annotations(pod).containsKey(CONSTRAINT_ANNOTATION) && !isRoot(pod);
+        boolean chosen = isOnOpenShift(pod) && !isRoot(pod);
         return chosen ? Optional.empty() : Optional.of(NOBODY);
+    }
+
+    static boolean isOnOpenShift(Pod pod) {
+        return MemberPod.annotations(pod).containsKey(CONSTRAINT_ANNOTATION);
     }
 
     private static boolean isRoot(Pod pod) {

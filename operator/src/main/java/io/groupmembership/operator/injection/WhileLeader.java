@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,15 +27,18 @@ import java.util.stream.Stream;
  * @param stopTime empty for the sidecar's default
  * @param settings the sidecar's environment variables
  * @param checkCa gives the sidecar the CAs for its check
- * @param entryPoint the command of a container that has none
+ * @param entryPoints the commands of the containers that have none
+ * @param annotations to set on the pod
  */
 public record WhileLeader(
         List<String> containers,
         Optional<Duration> stopTime,
         SequencedMap<String, String> settings,
         Optional<VolumeMount> checkCa,
-        List<String> entryPoint,
+        Map<String, List<String>> entryPoints,
         ContainerProbes probes,
+        PreStopHooks hooks,
+        Map<String, String> annotations,
         Optional<PodTrial> trial) {
     static final String VALUE = "while-leader";
 
@@ -44,16 +48,22 @@ public record WhileLeader(
             .flatMap(List::stream)
             .toList();
 
-    /** Empty for a pod whose command always runs. */
-    static Optional<WhileLeader> read(Pod pod) throws RefusedException {
+    /**
+     * Empty for a pod whose command always runs.
+     *
+     * @param hasCurrentSidecar false if the sidecar's image may be of an earlier release
+     */
+    static Optional<WhileLeader> read(Pod pod, boolean hasCurrentSidecar) throws RefusedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
         if (!annotations.containsKey(RUN_ANNOTATION)) {
             refuseOptions(annotations);
             return Optional.empty();
         }
         List<String> problems = new ArrayList<>();
-        ContainerProbes probes = ContainerProbes.of(pod, problems::add);
-        List<String> entryPoint = EntryPoint.of(pod, problems::add);
+        boolean isExtended = hasCurrentSidecar && !WhileLeaderRules.usesForwardPort(pod);
+        ContainerProbes probes = ContainerProbes.of(pod, isExtended, problems::add);
+        PreStopHooks hooks = isExtended ? PreStopHooks.of(pod) : PreStopHooks.NONE;
+        Map<String, List<String>> entryPoints = EntryPoint.of(pod, problems::add);
         WhileLeaderRules.check(pod, !probes.declared().isEmpty(), problems);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         settings.put(MemberPod.WHILE_LEADER_VARIABLE, "true");
@@ -63,21 +73,40 @@ public record WhileLeader(
         settings.putAll(StopAnnotations.settings(pod));
         CheckAnnotations check = CheckAnnotations.read(pod);
         settings.putAll(check.settings());
-        settings.putAll(probes.settings());
+        settings.putAll(ContainerProbes.settings(ContainerProbes.VARIABLE, probes.declared()));
+        settings.putAll(ContainerProbes.settings(PreStopHooks.VARIABLE, hooks.declared()));
         // earlier releases refused these pods, so no pod changes its behaviour by an upgrade
-        boolean isTrialUsual = !probes.declared().isEmpty() || !entryPoint.isEmpty();
-        Optional<PodTrial> trial = PodTrial.read(
-                pod,
-                isTrialUsual,
-                probes.longestDelay(),
-                probes.startTime().plus(CheckAnnotations.startTime(annotations)));
-        if (trial.isPresent()) {
-            settings.putAll(trial.get().settings());
+        boolean isTrialUsual =
+                ContainerProbes.areInMembers(pod) || annotations.containsKey(MemberPod.COMMAND_ANNOTATION);
+        PodTrial terms = PodTrial.read(
+                pod, probes.longestDelay(), probes.startTime().plus(CheckAnnotations.startTime(annotations)));
+        Optional<PodTrial> trial = Optional.of(terms).filter(_ -> PodTrial.isOn(pod, isTrialUsual));
+        trial.ifPresent(one -> settings.putAll(one.settings()));
+        Map<String, String> added = new TreeMap<>();
+        if (PodTrial.waitsByDefault(pod) || PodTrial.WAIT.equals(annotations.get(PodTrial.SWITCH_ANNOTATION))) {
+            added.put(PodTrial.SWITCH_ANNOTATION, PodTrial.WAIT);
+        }
+        if (annotations.containsKey(MemberPod.LEAD_ANNOTATION)) {
+            added.put(MemberPod.LEAD_ANNOTATION, MemberPod.LEAD_WHILE_READY);
+        }
+        boolean isMovedByOperator = trial.isPresent() || !added.isEmpty();
+        if (isMovedByOperator) {
+            added.put(PodTrial.LIMIT_ANNOTATION, DurationAnnotation.text(terms.limit()));
+        }
+        if (isMovedByOperator || !hooks.declared().isEmpty()) {
             StopAnnotations.podGrace(pod)
                     .ifPresent(grace -> settings.putIfAbsent(StopAnnotations.GRACE_VARIABLE, grace));
         }
         return Optional.of(new WhileLeader(
-                MemberPod.memberContainers(pod), stopTime, settings, check.ca(), entryPoint, probes, trial));
+                MemberPod.memberContainers(pod),
+                stopTime,
+                settings,
+                check.ca(),
+                entryPoints,
+                probes,
+                hooks,
+                added,
+                trial));
     }
 
     private static void refuseOptions(Map<String, String> annotations) throws RefusedException {
@@ -108,13 +137,39 @@ public record WhileLeader(
 
     /** What may surprise the owner of an injected pod. */
     public static List<String> warnings(Pod pod) {
-        return MemberPod.runsWhileLeader(pod) ? warnings(pod, PodTrial.of(pod).isPresent()) : List.of();
+        return MemberPod.runsWhileLeader(pod)
+                ? warnings(pod, PodTrial.of(pod).isPresent(), MemberPod.hasHook(pod))
+                : List.of();
     }
 
-    static List<String> warnings(Pod pod, boolean hasTrial) {
-        return Stream.of(StopAnnotations.warning(pod), PodTrial.warning(pod, hasTrial), claimWarning(pod))
+    static List<String> warnings(Pod pod, boolean hasTrial, boolean forwardsHooks) {
+        return Stream.of(
+                        StopAnnotations.warning(pod),
+                        PodTrial.warning(pod, hasTrial),
+                        claimWarning(pod),
+                        postStartWarning(pod),
+                        preStopWarning(pod).filter(_ -> !forwardsHooks))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    private static Optional<String> postStartWarning(Pod pod) {
+        return MemberPod.members(pod).stream()
+                .filter(container -> container.getLifecycle() != null
+                        && container.getLifecycle().getPostStart() != null)
+                .findFirst()
+                .map(
+                        container -> "the postStart hook of container " + container.getName()
+                                + " runs before the command, and in standbys too: if it waits for the command, the pod never starts");
+    }
+
+    private static Optional<String> preStopWarning(Pod pod) {
+        return MemberPod.members(pod).stream()
+                .filter(container -> PreStopHooks.hookOf(container).isPresent())
+                .findFirst()
+                .map(container -> "the preStop hook of container " + container.getName()
+                        + " does not run when the lead moves: that needs a valid hook, port " + MemberPod.FORWARD_PORT
+                        + ", and a sidecar image with the tag of the operator's release");
     }
 
     /** The claim may not exist yet, so its access mode is unknown. */

@@ -3,6 +3,7 @@ package io.groupmembership.operator.injection;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.operator.injection.Refusal.Reason;
+import io.groupmembership.protocol.PodRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,11 +18,12 @@ final class WhileLeaderRules {
      * @param found the problems of its probes and its command
      */
     static void check(Pod pod, boolean hasProbes, List<String> found) throws RefusedException {
-        List<String> problems = ofAnnotations(pod);
-        if (hasProbes
-                && Stream.concat(MemberPod.containers(pod).stream(), MemberPod.initContainers(pod).stream())
-                        .flatMap(PodRules::ports)
-                        .anyMatch(port -> port.getContainerPort() == MemberPod.FORWARD_PORT)) {
+        List<String> problems = new ArrayList<>();
+        if (MemberPod.annotations(pod).containsKey(MemberPod.LEAD_ANNOTATION)
+                && MemberPod.containers(pod).stream().allMatch(container -> container.getReadinessProbe() == null)) {
+            problems.add("annotation " + MemberPod.LEAD_ANNOTATION + " requires a readinessProbe");
+        }
+        if (hasProbes && usesForwardPort(pod)) {
             problems.add(
                     "no container may use port " + MemberPod.FORWARD_PORT + ", which the sidecar needs for the probes");
         }
@@ -37,9 +39,12 @@ final class WhileLeaderRules {
         if (!MemberPod.annotations(pod).containsKey(MemberPod.RUN_ANNOTATION) && !MemberPod.runsWhileLeader(pod)) {
             return;
         }
-        List<String> problems = ofAnnotations(pod);
+        List<String> problems = new ArrayList<>();
         String remedy =
                 ", and the pod has its sidecar already: create the pod from its original template, not from a copy of a pod";
+        if (PodRun.LEAD_READY.equals(MemberPod.annotations(pod).get(MemberPod.LEAD_ANNOTATION))) {
+            problems.add("annotation " + MemberPod.LEAD_ANNOTATION + " was added" + remedy);
+        }
         for (Container container : MemberPod.members(pod)) {
             String named = "container " + Refusal.quoted(String.valueOf(container.getName()));
             if (!Launcher.isIn(container) || !MemberPod.runsWhileLeader(pod)) {
@@ -53,13 +58,10 @@ final class WhileLeaderRules {
         refuse(problems);
     }
 
-    private static List<String> ofAnnotations(Pod pod) {
-        List<String> problems = new ArrayList<>();
-        if (MemberPod.annotations(pod).containsKey(MemberPod.LEAD_ANNOTATION)) {
-            problems.add("annotation " + MemberPod.LEAD_ANNOTATION
-                    + " must be removed: the application starts only once the pod leads, so it can't be ready before");
-        }
-        return problems;
+    static boolean usesForwardPort(Pod pod) {
+        return Stream.concat(MemberPod.containers(pod).stream(), MemberPod.initContainers(pod).stream())
+                .flatMap(PodRules::ports)
+                .anyMatch(port -> port.getContainerPort() == MemberPod.FORWARD_PORT);
     }
 
     private static void refuse(List<String> problems) throws RefusedException {

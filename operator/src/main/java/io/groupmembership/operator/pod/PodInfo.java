@@ -2,12 +2,14 @@ package io.groupmembership.operator.pod;
 
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.PodRevision;
 import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.injection.WaitingPod;
 import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.protocol.PodRun;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +70,9 @@ public record PodInfo(
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
      * @param label the value of the leader's label
      * @param held whether it is drained because of a trial
+     * @param startLimit how long its command may take to become ready
+     * @param handsOver whether it should lose the lead if it stays unready
+     * @param deletionCost its annotation, if it depends on the lead
      */
     public record LeadInfo(
             boolean runsCommand,
@@ -76,18 +81,24 @@ public record PodInfo(
             Optional<TrialInfo> trial,
             boolean held,
             int priority,
-            List<String> warnings) {
+            List<String> warnings,
+            Duration startLimit,
+            boolean handsOver,
+            boolean hasHook,
+            String deletionCost) {
         /** Shared by most pods. */
-        public static final LeadInfo NONE =
-                new LeadInfo(false, false, Optional.empty(), Optional.empty(), false, 0, List.of());
+        public static final LeadInfo NONE = new LeadInfo(
+                false, false, Optional.empty(), Optional.empty(), false, 0, List.of(), Duration.ZERO, false, false, "");
     }
 
     /**
-     * @param revision the same for all pods of one template
+     * @param terms empty if its revision waits until the present one is gone
      * @param state the operator's annotation
      * @param isReady the pod's Ready condition, which includes the sidecar's word that the trial is passed
+     * @param isEvicted whether Kubernetes ends it because of a disruption
      */
-    public record TrialInfo(PodTrial terms, String revision, String state, boolean isReady) {}
+    public record TrialInfo(
+            Optional<PodTrial> terms, PodRevision revision, String state, boolean isReady, boolean isEvicted) {}
 
     /** Whether it has a label of the leader. */
     public boolean hasOurLabels() {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.PodRevision;
 import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.injection.WaitingPod;
 import io.groupmembership.operator.injection.WayIn;
@@ -17,6 +18,7 @@ import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo.LeadInfo;
 import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.PodRun;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,13 +74,17 @@ final class PodInfoReader {
     }
 
     private static boolean isReady(PodStatus status) {
+        return hasCondition(status, "Ready");
+    }
+
+    private static boolean hasCondition(PodStatus status, String type) {
         return status.getConditions().stream()
-                .anyMatch(condition -> "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
+                .anyMatch(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()));
     }
 
     /** A leader on trial must get traffic. Its sidecar knows sooner than the kubelet whether its own probes pass. */
     private static boolean isReadyButForTheSidecar(Pod pod, PodStatus status) {
-        return PodTrial.of(pod).isPresent()
+        return (PodTrial.of(pod).isPresent() || PodTrial.waits(pod))
                 && !status.getContainerStatuses().isEmpty()
                 && status.getContainerStatuses().stream()
                         .allMatch(container -> MemberPod.memberContainers(pod).contains(container.getName())
@@ -98,21 +104,37 @@ final class PodInfoReader {
 
     private static LeadInfo lead(Pod pod, PodStatus status) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
+        boolean runsCommand = MemberPod.runsWhileLeader(pod);
+        String leads = entry(annotations, MemberPod.LEAD_ANNOTATION);
         LeadInfo lead = new LeadInfo(
-                MemberPod.runsWhileLeader(pod),
+                runsCommand,
                 MemberPod.isChecked(pod),
                 Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)),
-                PodTrial.of(pod)
-                        .map(terms -> new PodInfo.TrialInfo(
-                                terms,
-                                PodTrial.revision(pod)
-                                        .orElse(text(pod.getMetadata().getUid())),
-                                entry(annotations, PodTrial.STATE_ANNOTATION),
-                                isReady(status))),
+                trial(pod, status),
                 "true".equals(entry(annotations, PodTrial.HOLD_ANNOTATION)),
                 priority(entry(annotations, MemberPod.PRIORITY_ANNOTATION).strip()),
-                WhileLeader.warnings(pod).stream().map(String::intern).toList());
+                WhileLeader.warnings(pod).stream().map(String::intern).toList(),
+                runsCommand ? PodTrial.limitOf(pod) : Duration.ZERO,
+                runsCommand && leads.equals(MemberPod.LEAD_WHILE_READY),
+                MemberPod.hasHook(pod),
+                runsCommand || !leads.isEmpty() ? entry(annotations, MemberPod.DELETION_COST_ANNOTATION) : "");
         return lead.equals(LeadInfo.NONE) ? LeadInfo.NONE : lead;
+    }
+
+    private static Optional<PodInfo.TrialInfo> trial(Pod pod, PodStatus status) {
+        ObjectMeta metadata = pod.getMetadata();
+        Optional<PodTrial> terms = PodTrial.of(pod);
+        if (terms.isEmpty() && !PodTrial.waits(pod)) {
+            return Optional.empty();
+        }
+        return Optional.of(new PodInfo.TrialInfo(
+                terms,
+                PodRevision.of(pod)
+                        .orElseGet(() -> new PodRevision(
+                                text(metadata.getUid()), text(metadata.getName()), text(metadata.getName()))),
+                entry(metadata.getAnnotations(), PodTrial.STATE_ANNOTATION),
+                isReady(status),
+                hasCondition(status, "DisruptionTarget")));
     }
 
     private static int priority(String text) {

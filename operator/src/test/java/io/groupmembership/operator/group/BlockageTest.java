@@ -52,6 +52,18 @@ class BlockageTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, podSelector: {}", "false, namespaceSelector: {matchLabels: {team: shop}}"})
+    void aPolicyOfTheNodesIsNamed(boolean blocks, String peer) {
+        Blockage.Policy policy = policy(
+                "metadata: {namespace: gm, name: own, resourceVersion: '1'}\nspec: {policyTypes: [Ingress], ingress: [{from: [{"
+                        + peer + "}]}]}");
+
+        assertThat(BLOCKAGE.atNodes(POD, Map.of("team", "shop"), List.of(policy))
+                        .isPresent())
+                .isEqualTo(blocks);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         true  | Ingress | ingress: []
         false | Ingress | ingress: [{}]
@@ -63,9 +75,11 @@ class BlockageTest {
         true  | Ingress | ingress: [{from: [{podSelector: {}}]}]
         false | Ingress | ingress: [{from: [{namespaceSelector: {}}]}]
         true  | Ingress | ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: proxy}}}]}]
-        false | Ingress | ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]
+        true  | Ingress | ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]
         true  | Egress  | egress: [{ports: [{port: 53, protocol: UDP}]}]
-        false | Egress  | egress: [{ports: [{protocol: TCP}]}]
+        true  | Egress  | egress: [{ports: [{protocol: TCP}]}]
+        false | Egress  | egress: [{ports: [{protocol: TCP}, {port: 5353, protocol: UDP}]}]
+        true  | Egress  | egress: [{to: [{ipBlock: {cidr: 0.0.0.0/0, except: [10.0.0.0/8]}}]}]
         """)
     void aPolicyThatBlocksIsNamedAndItsRemedyWorks(boolean blocks, String type, String spec) {
         Blockage.Policy policy =

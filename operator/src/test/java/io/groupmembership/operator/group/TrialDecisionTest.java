@@ -2,158 +2,20 @@ package io.groupmembership.operator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.operator.group.TrialDecision.Contender;
-import io.groupmembership.operator.group.TrialDecision.Step;
-import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.injection.PodTrial;
-import io.groupmembership.operator.injection.WayIn;
-import io.groupmembership.operator.pod.ContainerInfo;
-import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
-import io.groupmembership.operator.pod.PodInfo;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class TrialDecisionTest {
-    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-
-    /** A pod, with what the kubelet, the nodes and the operator say of it. Its revision is the first letter of its name. */
-    private static final class Model {
-        final String name;
-        final Map<String, String> annotations = new HashMap<>();
-        boolean hasTrial = true;
-        boolean ready;
-        boolean terminating;
-        boolean answers = true;
-        int restarts;
-        int priority;
-
-        Model(String name) {
-            this.name = name;
-        }
-
-        boolean isHeld() {
-            return annotations.containsKey(PodTrial.HOLD_ANNOTATION);
-        }
-
-        String state() {
-            return annotations.getOrDefault(PodTrial.STATE_ANNOTATION, "");
-        }
-    }
-
-    private final Map<String, Model> pods = new LinkedHashMap<>();
-    private final List<String> reports = new ArrayList<>();
-    private String leader = "a1";
-    private boolean preempts;
-
-    private Model add(String name) {
-        return pods.computeIfAbsent(name, Model::new);
-    }
-
-    private Model passed(String name) {
-        add(name).annotations.put(PodTrial.STATE_ANNOTATION, "passed");
-        return add(name);
-    }
-
-    private Contender contender(Model model) {
-        UUID uid = new UUID(0, model.name.hashCode());
-        ContainerInfo app = new ContainerInfo(
-                "app",
-                "containerd://1",
-                new ContainerState.Running(),
-                Optional.of(new ContainerState.Terminated("containerd://0", "Error", 1))
-                        .filter(_ -> model.restarts > 0),
-                model.restarts,
-                false,
-                List.of());
-        PodInfo.TrialInfo trial = new PodInfo.TrialInfo(
-                new PodTrial(Duration.ofSeconds(10), Duration.ofSeconds(70)),
-                model.name.substring(0, 1),
-                model.state(),
-                model.ready);
-        PodInfo pod = new PodInfo(
-                "shop",
-                model.name,
-                uid,
-                "1",
-                "web",
-                List.of(),
-                "Running",
-                true,
-                model.terminating,
-                "",
-                "",
-                "",
-                "",
-                Optional.empty(),
-                new WayIn.Sidecar("web", true, true),
-                List.of("app"),
-                List.of(app),
-                Optional.empty(),
-                false,
-                model.isHeld(),
-                new PodInfo.LeadInfo(
-                        true,
-                        true,
-                        Optional.empty(),
-                        Optional.of(trial).filter(_ -> model.hasTrial),
-                        model.isHeld(),
-                        model.priority,
-                        List.of()),
-                Optional.empty(),
-                START.plusSeconds(List.copyOf(pods.keySet()).indexOf(model.name)),
-                Optional.empty(),
-                Map.of());
-        return new Contender(
-                pod,
-                Optional.of(new MirroredMember(model.name, 1, Optional.of(uid))),
-                leader.equals(model.name),
-                model.answers);
-    }
-
-    /** Carries out the annotations that are due. Returns the pod that should get the lead, if there is one. */
-    private String at(int second) {
-        for (int steps = 0; steps < 20; steps++) {
-            switch (new TrialDecision(
-                            pods.values().stream().map(this::contender).toList(), preempts, START.plusSeconds(second))
-                    .next()) {
-                case Step.Annotate step -> {
-                    add(step.pod().name())
-                            .annotations
-                            .compute(step.key(), (_, _) -> step.value().isEmpty() ? null : step.value());
-                    step.report().ifPresent(report -> reports.add(report.reason() + ": " + report.message()));
-                }
-                case Step.MoveLead(PodInfo pod) -> {
-                    return pod.name();
-                }
-                case Step.Nothing _ -> {
-                    return "";
-                }
-            }
-        }
-        throw new AssertionError("it does not settle");
-    }
-
-    private List<String> held() {
-        return pods.values().stream()
-                .filter(Model::isHeld)
-                .map(model -> model.name)
-                .toList();
-    }
-
+class TrialDecisionTest extends TrialWorld {
     private void b1IsOnTrial() {
         passed("a1");
         add("b2");
         add("b1");
         assertThat(at(0)).isEqualTo("b1");
-        leader = "b1";
+        lead("b1");
         assertThat(at(1)).isEmpty();
     }
 
@@ -174,17 +36,24 @@ class TrialDecisionTest {
         assertThat(problems()).singleElement().extracting("reason", "state").containsExactly("OnTrial", "Healthy");
 
         add("b1").restarts = 1;
-        at(2);
+        at(22);
         assertThat(problems())
                 .map(WorkProblem::message)
-                .containsExactly("the trial of b1 failed because container app exited with code 1 (Error)");
+                .singleElement()
+                .asString()
+                .contains(
+                        "revision b has failed",
+                        "container app exited with code 1 (Error)",
+                        "--previous",
+                        "delete pod b1");
     }
 
     private List<WorkProblem> problems() {
         return WorkProblem.of(
                 List.of(),
                 Optional.empty(),
-                pods.values().stream().map(one -> contender(one).pod()).toList());
+                pods.values().stream().map(one -> contender(one).pod()).toList(),
+                stored);
     }
 
     @Test
@@ -202,16 +71,16 @@ class TrialDecisionTest {
     }
 
     @Test
-    void aCrashDrainsTheWholeRevisionUntilNoOtherCanLead() {
+    void aLateCrashDrainsTheWholeRevisionUntilNoOtherCanLead() {
         b1IsOnTrial();
 
         add("b1").restarts = 1;
 
-        assertThat(at(2)).isEmpty();
+        assertThat(at(22)).isEmpty();
         assertThat(reports.getLast()).contains("TrialFailed", "exited with code 1", "leads again", "--previous");
         assertThat(held()).containsExactly("b2", "b1");
         pods.remove("a1");
-        assertThat(at(3)).isEmpty();
+        assertThat(at(23)).isEmpty();
         assertThat(held()).isEmpty();
     }
 
@@ -230,13 +99,11 @@ class TrialDecisionTest {
     @Test
     void aLostLeadFailsOnceItsCauseHadTimeToArrive() {
         b1IsOnTrial();
-        leader = "a1";
-        assertThat(at(2)).isEmpty();
+        lead("a1");
+        assertThat(at(22)).isEmpty();
         assertThat(held()).isEmpty();
-
-        at(5);
-
-        assertThat(reports.getLast()).contains("lost the lead");
+        at(25);
+        assertThat(reports.getLast()).contains("TrialFailed", "lost the lead");
     }
 
     @Test
@@ -244,13 +111,14 @@ class TrialDecisionTest {
         b1IsOnTrial();
         add("b1").restarts = 1;
         leader = "a1";
-        assertThat(at(2)).isEmpty();
+        assertThat(at(22)).isEmpty();
 
-        pods.remove("b1");
-        assertThat(at(3)).isEqualTo("b2");
+        delete("b1");
+        assertThat(at(23)).as("a rollback would delete the other pod next").isEmpty();
+        assertThat(at(28)).isEqualTo("b2");
         add("b2").restarts = 1;
         add("c1");
-        assertThat(at(4)).isEqualTo("c1");
+        assertThat(at(29)).isEqualTo("c1");
     }
 
     @Test
@@ -301,6 +169,145 @@ class TrialDecisionTest {
         assertThat(at(10)).isEmpty();
         assertThat(held()).isEmpty();
         at(31);
-        assertThat(add("b1").state()).isEmpty();
+        assertThat(phase("b")).isEqualTo("Untried");
+    }
+
+    @Test
+    void aQuickCrashHasThreeAttemptsAndARestartedSidecarCostsNone() {
+        passed("a1");
+        add("b1");
+        for (int attempt = 0; attempt < 5; attempt++) {
+            assertThat(at(100 * attempt)).isEqualTo("b1");
+            lead("b1");
+            at(100 * attempt + 1);
+            add("b1").restarts++;
+            add("b1").sidecarRestarts += attempt < 2 ? 1 : 0;
+            lead("a1");
+            assertThat(at(100 * attempt + 2)).isEmpty();
+        }
+
+        assertThat(at(9_000)).isEmpty();
+        assertThat(held()).containsExactly("b1");
+    }
+
+    @Test
+    void anOutageOfTheNodesFailsNoTrial() {
+        b1IsOnTrial();
+        history = LeaderHistory.from(START.plusSeconds(500));
+        lead("a1");
+        at(500);
+        at(503);
+
+        assertThat(at(508)).isEqualTo("b1");
+    }
+
+    @Test
+    void verdictsOutliveEvictions() {
+        passed("z1");
+        b1IsOnTrial();
+        at(71);
+        lead("a1");
+
+        pods.keySet().retainAll(Set.of("a1"));
+        at(72);
+        add("b3");
+        add("z2");
+
+        assertThat(at(900)).isEmpty();
+        assertThat(held()).containsExactly("b3");
+        assertThat(add("z2").state()).isEqualTo("passed");
+    }
+
+    @Test
+    void aFailedRevisionGetsTwiceTheTimeIfTheOldOneDoesNotServeEither() {
+        add("b1").works = false;
+        passed("a1");
+        at(0);
+        lead("b1");
+        at(1);
+        at(71);
+        add("a1").works = false;
+        lead("a1");
+
+        assertThat(at(140)).isEmpty();
+        assertThat(at(141)).isEqualTo("b1");
+        lead("b1");
+        at(142);
+        at(281);
+        assertThat(held()).isEmpty();
+        at(282);
+        assertThat(held()).containsExactly("b1");
+    }
+
+    @Test
+    void aRollOutOfAnEarlierOperatorGoesOn() {
+        passed("a1");
+        add("b1").annotations.put(PodTrial.STATE_ANNOTATION, "failed");
+        add("c1").annotations.put(PodTrial.STATE_ANNOTATION, "leading 2026-01-01T00:00:00Z 0");
+        add("c2");
+        lead("c1");
+
+        assertThat(at(5)).isEmpty();
+        assertThat(stored).map(RevisionStatus::phase).containsExactly("Passed", "Failed", "Leading");
+        assertThat(held()).containsExactly("b1");
+    }
+
+    @Test
+    void aLeaderKeepsItsTrafficDuringItsHook() {
+        passed("a1").hasHook = true;
+        add("b1");
+        at(0);
+
+        assertThat(at(20)).isEqualTo("b1");
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void aPreviewLeadsOnlyWhileProductionIsGone() {
+        add("a1").isPreview = true;
+        at(0);
+        add("b1").isPreview = true;
+        assertThat(at(1)).isEmpty();
+        assertThat(held()).containsExactly("b1");
+
+        pods.remove("a1");
+        lead("b1");
+        at(2);
+        assertThat(held()).isEmpty();
+        add("a2").isPreview = true;
+        at(5);
+        assertThat(held()).containsExactly("b1");
+
+        pods.remove("a2");
+        at(6);
+        at(36);
+        add("a3").isPreview = true;
+        at(37);
+        assertThat(held()).containsExactly("a3");
+    }
+
+    @Test
+    void anUnreadyLeaderHandsOverOnRequestAndEverMoreSlowly() {
+        passed("a1");
+        passed("a2").works = false;
+        lead("a1");
+        at(0);
+        add("a1").works = false;
+        at(1);
+        assertThat(at(11)).isEmpty();
+
+        pods.values().forEach(one -> one.handsOver = true);
+        add("a2").answers = false;
+        assertThat(at(11)).isEmpty();
+        add("a2").answers = true;
+        assertThat(at(11)).isEqualTo("a2");
+        lead("a2");
+        at(12);
+        assertThat(at(151)).isEmpty();
+        assertThat(at(152)).isEqualTo("a1");
+        lead("a1");
+        at(153);
+        assertThat(at(432)).isEmpty();
+        assertThat(at(433)).isEqualTo("a2");
     }
 }

@@ -2,12 +2,15 @@ package io.groupmembership.operator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.PodRevision;
 import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,6 +20,7 @@ class WorkProblemTest {
     private static final PodInfo RUNNING = RosterTest.pod(1, true, false, new ContainerState.Running());
     private static final PodInfo UNREADY = RosterTest.pod(1, false, false, new ContainerState.Running());
 
+    private List<RevisionStatus> revisions = List.of();
     private boolean runsWhileLeader = true;
     private List<GroupProblem> reported = List.of();
 
@@ -28,7 +32,7 @@ class WorkProblemTest {
                 MirroredMember.fingerprint(RUNNING.run().orElseThrow()),
                 "",
                 new MirroredMember.LeadStatus(false, true, 7, runsWhileLeader));
-        return WorkProblem.of(reported, Optional.of(leader), List.of(pods)).stream()
+        return WorkProblem.of(reported, Optional.of(leader), List.of(pods), revisions).stream()
                 .map(one -> one.state() + " " + one.reason())
                 .toList();
     }
@@ -50,11 +54,24 @@ class WorkProblemTest {
     @Test
     void aLeaderThatWorksDuringItsTrialIsHealthy() {
         var trial = new PodInfo.TrialInfo(
-                new PodTrial(Duration.ofSeconds(30), Duration.ofMinutes(5)),
-                "v2",
-                "leading 2026-01-01T00:00:00Z 0",
+                Optional.of(new PodTrial(Duration.ofSeconds(30), Duration.ofMinutes(5))),
+                new PodRevision("v2", "web", "v2"),
+                "",
+                false,
                 false);
-        var lead = new PodInfo.LeadInfo(true, true, Optional.empty(), Optional.of(trial), false, 0, List.of());
+        revisions = List.of(new RevisionStatus(
+                "v2",
+                "web",
+                "v2",
+                "Leading",
+                Instant.EPOCH,
+                1,
+                0,
+                0,
+                new RevisionStatus.TrialPod(RUNNING.name(), "", 7, 0, 0),
+                null));
+        var lead = new PodInfo.LeadInfo(
+                true, true, Optional.empty(), Optional.of(trial), false, 0, List.of(), Duration.ZERO, false, false, "");
 
         assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Running(), lead)))
                 .containsExactly("Healthy OnTrial");

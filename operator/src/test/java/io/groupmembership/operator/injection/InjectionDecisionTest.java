@@ -61,6 +61,10 @@ class InjectionDecisionTest {
                 compare(one, "expected-warnings.txt", String.join("\n", pod.warnings()));
                 expectNothingElse(one, "expected.yaml", "expected-warnings.txt");
             }
+            case InjectionDecision.RaiseCpu _ -> {
+                compare(one, "expected.yaml", patched(one.podJson(), PodMutator.raiseCpu(one.podJson())));
+                expectNothingElse(one, "expected.yaml");
+            }
             case AlreadyInjected() -> {
                 compare(one, "expected-untouched.txt", "it is injected already");
                 expectNothingElse(one, "expected-untouched.txt");

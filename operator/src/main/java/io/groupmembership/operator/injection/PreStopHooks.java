@@ -1,0 +1,60 @@
+package io.groupmembership.operator.injection;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Lifecycle;
+import io.fabric8.kubernetes.api.model.LifecycleHandler;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Hands the preStop hooks of containers that stand by to the launcher, which also runs them when the lead moves.
+ *
+ * @param declared the original hooks, for the sidecar
+ * @param arguments the launcher's, by container
+ */
+record PreStopHooks(List<ContainerProbes.Declared> declared, Map<String, List<String>> arguments) {
+    static final String VARIABLE = "GM_FORWARD_HOOKS";
+    static final PreStopHooks NONE = new PreStopHooks(List.of(), Map.of());
+
+    /** The longest grace time, which is what ends a hook. */
+    private static final int TIMEOUT_SECONDS = 86_400;
+
+    /** A hook that can't be forwarded is left to the kubelet. */
+    static PreStopHooks of(Pod pod) {
+        List<ContainerProbes.Declared> declared = new ArrayList<>();
+        Map<String, List<String>> arguments = new TreeMap<>();
+        for (Container container : MemberPod.members(pod)) {
+            hookOf(container).ifPresent(hook -> {
+                long sleep = hook.getSleep() == null
+                        ? 0
+                        : Objects.requireNonNullElse(hook.getSleep().getSeconds(), 0L);
+                Probe probe = new ProbeBuilder()
+                        .withExec(hook.getExec())
+                        .withHttpGet(hook.getHttpGet())
+                        .withInitialDelaySeconds(Math.clamp(sleep, 0, TIMEOUT_SECONDS))
+                        .withTimeoutSeconds(TIMEOUT_SECONDS)
+                        .build();
+                List<String> problems = new ArrayList<>();
+                ContainerProbes.Declared one =
+                        ContainerProbes.declared(container, "prestop", probe, true, problems::add);
+                if (problems.isEmpty() || sleep > 0) {
+                    declared.add(one);
+                    arguments.put(
+                            container.getName(), Launcher.hook(container.getName(), ContainerProbes.words(probe)));
+                }
+            });
+        }
+        return new PreStopHooks(declared, arguments);
+    }
+
+    static Optional<LifecycleHandler> hookOf(Container container) {
+        return Optional.ofNullable(container.getLifecycle()).map(Lifecycle::getPreStop);
+    }
+}

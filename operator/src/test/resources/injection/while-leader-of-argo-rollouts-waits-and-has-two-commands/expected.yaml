@@ -1,0 +1,106 @@
+- op: replace
+  path: /metadata/name
+  value: web-1
+- op: add
+  path: /metadata/labels/rollouts-pod-template-hash
+  value: 5d8
+- op: add
+  path: /metadata/annotations/groupmembership.io~1run
+  value: while-leader
+- op: add
+  path: /metadata/annotations/groupmembership.io~1containers
+  value: "app,proxy"
+- op: add
+  path: /metadata/annotations/groupmembership.io~1command
+  value: "{\"app\": [\"/web\"], \"proxy\": [\"/proxy\"]}"
+- op: add
+  path: /metadata/annotations/groupmembership.io~1trial
+  value: wait
+- op: add
+  path: /metadata/annotations/groupmembership.io~1trial-limit
+  value: 70s
+- op: add
+  path: /metadata/ownerReferences
+  value:
+  - apiVersion: apps/v1
+    kind: ReplicaSet
+    name: web-5d8
+    uid: "1"
+    controller: true
+- op: replace
+  path: /spec/containers/0/image
+  value: shop/web:1
+- op: remove
+  path: /spec/containers/0/ports
+- op: add
+  path: /spec/containers/0/command
+  value:
+  - /.groupmembership/gm-launcher
+  - --port
+  - "7117"
+  - --
+  - /web
+- op: add
+  path: /spec/containers/0/volumeMounts
+  value:
+  - mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: true
+- op: add
+  path: /spec/containers/1
+  value:
+    name: proxy
+    image: shop/proxy:1
+    command:
+    - /.groupmembership/gm-launcher
+    - --port
+    - "7117"
+    - --
+    - /proxy
+    volumeMounts:
+    - mountPath: /.groupmembership
+      name: groupmembership-launcher
+      readOnly: true
+- op: replace
+  path: /spec/initContainers/0/env/7/value
+  value: $(GM_POD_IP):7118
+- op: add
+  path: /spec/initContainers/0/env/14
+  value:
+    name: GM_WHILE_LEADER
+    value: "true"
+- op: add
+  path: /spec/initContainers/0/env/15
+  value:
+    name: GM_LAUNCHERS
+    value: "2"
+- op: add
+  path: /spec/initContainers/0/env/16
+  value:
+    name: GM_STOP_GRACE
+    value: 30s
+- op: remove
+  path: /spec/initContainers/0/startupProbe
+- op: add
+  path: /spec/initContainers/0/volumeMounts/1
+  value:
+    mountPath: /.groupmembership
+    name: groupmembership-launcher
+    readOnly: false
+- op: add
+  path: /spec/initContainers/0/lifecycle
+  value:
+    postStart:
+      exec:
+        command:
+        - /app/gm-launcher
+        - --install
+        - /.groupmembership/gm-launcher
+- op: add
+  path: /spec/volumes/1
+  value:
+    emptyDir:
+      medium: Memory
+      sizeLimit: 1Mi
+    name: groupmembership-launcher
+
