@@ -49,8 +49,9 @@ class ChartsIT {
             type("kubectl config set-context --current --namespace charts");
 
             assertThat(type(blocks.next())).contains("[\"/bin/pushgateway\"]");
+            Requests requests = runWithoutAStandby(namespace);
             assertThat(type(blocks.next())).contains("STATUS: deployed");
-            Requests requests = Requests.start(namespace, "web", "9091/-/ready");
+            requests.awaitAnswers();
             requests.during("chart: the leader is deleted", () -> type(blocks.next()));
             requests.during("chart: a good upgrade", () -> type(blocks.next()));
             List<String> good = pods(namespace, "2");
@@ -67,16 +68,43 @@ class ChartsIT {
             assertThat(pods(namespace, "2")).isEqualTo(good);
             assertThat(namespace.endpoints("web")).hasSize(1);
 
-            type("kubectl annotate service web groupmembership.io/leader-of-");
+            requests.during("chart: the way out", () -> type(blocks.next()));
             assertThat(namespace.kubectl("get", "service", "web", "-o", "yaml"))
                     .doesNotContain("groupmembership.io", "publishNotReadyAddresses");
+            assertThat(namespace.endpoints("web"))
+                    .isEqualTo(Set.copyOf(pods(namespace, "1")))
+                    .hasSize(1);
+
+            type("kubectl delete group web; kubectl annotate service web groupmembership.io/leader-of=web");
             namespace.await(
-                    "the Service has all pods again",
-                    () -> namespace.endpoints("web").equals(Set.copyOf(good)));
+                    "a forgotten annotation is named",
+                    () -> namespace
+                            .kubectl("events", "--for", "service/web")
+                            .contains("kubectl annotate service -n charts web groupmembership.io/leader-of-"));
         }
         assertThat(mostCopies).hasValue(1);
         assertThat(type(blocks.next())).contains("replicas: 2");
         assertThat(blocks.hasNext()).isFalse();
+    }
+
+    /** Measures an upgrade with one replica that is recreated, and scales it to zero. */
+    private Requests runWithoutAStandby(Namespace namespace) {
+        type("""
+    helm create web
+    sed -n '/^image:/,$p' values.yaml >plain.yaml
+    helm install web ./web -f plain.yaml --set readinessProbe.periodSeconds=1 --wait
+    kubectl patch deployment web -p 'spec: {strategy: {type: Recreate, rollingUpdate: null}}'
+    """);
+        Requests requests = Requests.start(namespace, "web", "9091/-/ready");
+        requests.during(
+                "plain chart: a good upgrade",
+                () -> type("helm upgrade web ./web --reuse-values --set-string image.tag=2 --wait"));
+        type("""
+    helm upgrade web ./web --reuse-values --set replicaCount=0
+    kubectl wait --for=delete pod -l app.kubernetes.io/name=web --timeout=5m
+    kubectl patch deployment web -p 'spec: {strategy: {type: RollingUpdate}}'
+    """);
+        return requests;
     }
 
     private void prepare() throws IOException {

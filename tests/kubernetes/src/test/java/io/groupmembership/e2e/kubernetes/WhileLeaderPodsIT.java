@@ -152,6 +152,8 @@ class WhileLeaderPodsIT {
                 .path("memberId")
                 .asText();
         writers.holdHooks(true);
+        // a standby runs no hook, and would be gone at once
+        namespace.signal(standby, APP, "SIGSTOP");
         namespace.kubectl("delete", "pod", standby, before.pod(), "--grace-period=300", "--wait=false");
         namespace.awaitMembers(Writers.GROUP, 5);
         assertWritesOn(before, Duration.ofSeconds(5));
@@ -159,6 +161,7 @@ class WhileLeaderPodsIT {
         writers.kill(before.pod(), "-KILL $writer");
         namespace.await("another pod writes", () -> writers.last().token() > before.token());
         assertWritesOn(writers.last(), Duration.ofSeconds(5));
+        namespace.signal(standby, APP, "SIGCONT");
         writers.holdHooks(false);
         awaitStandbys();
 

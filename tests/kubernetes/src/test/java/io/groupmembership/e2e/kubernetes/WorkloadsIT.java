@@ -214,7 +214,7 @@ class WorkloadsIT {
                 namespace.pods("app", "closed").getFirst().getMetadata().getName(), "app", true);
 
         namespace.awaitCondition(
-                "closed", "NetworkBlocked", "True NetworkPolicy: NetworkPolicy only-web blocks the heartbeats");
+                "closed", "NetworkBlocked", "True NetworkPolicy: NetworkPolicy only-web may block the heartbeats");
         Workstation workstation = Workstation.of(kubernetes, directory);
         String report = String.valueOf(
                 catchThrowable(() -> workstation.gm("check", "kubernetes")).getMessage());
