@@ -122,7 +122,9 @@ final class MovePlan {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
         List<Integer> unwanted = new ArrayList<>();
-        count(free, misplaced, unwanted);
+        // shards that run keep their room before those that are only expected
+        count(false, free, misplaced, unwanted);
+        count(true, free, misplaced, unwanted);
         if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) + placeElsewhere(unwanted) == 0) {
             balance(spares);
             handOut(given());
@@ -134,9 +136,11 @@ final class MovePlan {
     }
 
     /** Collects the shards that count for no taker, or for one that avoids them. */
-    private void count(List<Integer> free, List<Integer> misplaced, List<Integer> unwanted) {
+    private void count(boolean isRecalled, List<Integer> free, List<Integer> misplaced, List<Integer> unwanted) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
-            boolean isRecalled = map.heir(shard) != 0;
+            if (isRecalled != (map.heir(shard) != 0)) {
+                continue;
+            }
             Load load = loads.get(isRecalled ? map.heir(shard) : map.owner(shard));
             if (load != null && load.hasRoom()) {
                 load.shards++;

@@ -61,7 +61,9 @@ final class Conditions {
         outageNanos = hasMajority() ? outageNanos : now;
         apiOutageNanos = apiServerIsDown ? now : apiOutageNanos;
         long live = state().nodes().stream().filter(NodeRecord::live).count();
-        if (live > liveNodes && now - nodesChangedNanos > FailoverTimes.RETRY_NANOS) {
+        if (live > liveNodes
+                && now - nodesChangedNanos > FailoverTimes.RETRY_NANOS
+                && now - nodesChangedNanos < Drift.BOUND.waited(FailoverTimes.RETURN_NANOS)) {
             // a node that has restarted twice gets its members back only after a wait
             nodesChangedNanos = now;
         }

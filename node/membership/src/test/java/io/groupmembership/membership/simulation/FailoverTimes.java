@@ -15,6 +15,9 @@ final class FailoverTimes {
     /** The longest time for which an agent stays out after the nodes could not reach it. */
     static final long STAY_OUT_NANOS = 300 * World.SECOND;
 
+    /** The longest wait of a node that keeps restarting, with the time that it needs to catch up. */
+    static final long RETURN_NANOS = 70 * World.SECOND;
+
     private static final long MARGIN_NANOS = 3 * World.SECOND;
     private static final long DISCONNECTED_NANOS = 8 * World.SECOND;
 
@@ -56,7 +59,9 @@ final class FailoverTimes {
                     .max()
                     .orElseThrow();
             // the sidecar takes its application for working until the last promise has run out
-            boolean awaitsPromise = holder instanceof PodAgent ofPod && ofPod.pod.hasEndedRunOf(member);
+            boolean awaitsPromise = holder instanceof PodAgent ofPod
+                    && ofPod.pod.hasEndedRunOf(member)
+                    && conditions.apiOutageNanos >= troubleNanos;
             long promiseMillis = awaitsPromise && !conditions.policy().outlasts()
                     ? conditions.policy().leaseMillis()
                     : 0;
