@@ -193,7 +193,6 @@ struct probe {
     // the command of the startup probe, if any, and then that of this probe
     char **words;
     int startup_words;
-    // a hook also runs if the sidecar does not answer
     bool is_hook;
 };
 

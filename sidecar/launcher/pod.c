@@ -178,7 +178,9 @@ static void pass_signal(int signals) {
         ending = true;
         ended_by = run.phase == RUNNING ? 0 : (int)info.ssi_signo;
     }
-    if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE) {
+    // many programs abort at a second stop signal
+    bool is_repeated = run.phase != RUNNING && (int)info.ssi_signo == run.stop_signal;
+    if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE && !is_repeated) {
         processes_pass(run.pid, (int)info.ssi_signo);
     }
 }

@@ -80,9 +80,6 @@ static int attempt(const struct probe *probe, int signals) {
     struct order order = {0};
     snprintf(request, sizeof request, "GET %s", probe->path);
     int status = ask(probe->port, request, &order);
-    if (status == 0 && probe->is_hook && probe->words[0] != NULL) {
-        return run_within(signals, probe->words, ANSWER_LIMIT / SECONDS) == 0 ? STATUS_PASS : 0;
-    }
     if (status != STATUS_RUN) {
         return status;
     }

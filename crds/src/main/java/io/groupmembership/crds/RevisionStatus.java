@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures how often the revision has entered the phase Failed
  * @param pod the one that is on trial, or whose deletion starts another trial
  * @param message why the last trial has ended
+ * @param trialSeconds how long it has led until it passed
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,7 +32,8 @@ public record RevisionStatus(
         int crashes,
         int failures,
         @Nullable TrialPod pod,
-        @Nullable String message) {
+        @Nullable String message,
+        @Nullable Long trialSeconds) {
     public static final String UNTRIED = "Untried";
 
     /** A pod is chosen, and the old leader is asked to stop. */

@@ -495,3 +495,8 @@ spec:
                         type: string
                         description: Why the last trial has ended.
                         maxLength: 2048
+                      trialSeconds:
+                        type: integer
+                        format: int64
+                        description: How long it has led until it passed.
+                        minimum: 0

@@ -59,6 +59,10 @@ record Contender(PodInfo pod, Optional<MirroredMember> member, boolean leads, bo
         return leads && pod.ready() && member.filter(MirroredMember::isReady).isPresent();
     }
 
+    boolean keepsCrashing() {
+        return containers().anyMatch(one -> one.restarts() > 0 && !(one.state() instanceof ContainerState.Running));
+    }
+
     long token() {
         return member.map(MirroredMember::leadOrder).orElse(0L);
     }

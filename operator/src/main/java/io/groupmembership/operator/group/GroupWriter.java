@@ -13,7 +13,6 @@ import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.ServerSideApply;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,23 +118,19 @@ final class GroupWriter {
     }
 
     /** @return empty if the object has changed since it was read */
-    Optional<Group> storeRevisions(GroupObject object, List<RevisionStatus> revisions) throws IOException {
+    Optional<Group> storeRevisions(GroupObject object, List<RevisionStatus> revisions) {
         Map<String, ?> patch = Map.of(
                 "metadata",
                 Map.of("resourceVersion", object.resourceVersion()),
                 "status",
                 Map.of("revisions", revisions));
         try {
-            Group written = kubernetes
+            return Optional.of(kubernetes
                     .resource(bare(object))
                     .subresource("status")
                     .patch(
                             PatchContext.of(PatchType.JSON_MERGE),
-                            kubernetes.getKubernetesSerialization().asJson(patch));
-            if (written.getStatus().revisions().size() != revisions.size()) {
-                throw new IOException("trials need status.revisions in the Group: upgrade the CRDs");
-            }
-            return Optional.of(written);
+                            kubernetes.getKubernetesSerialization().asJson(patch)));
         } catch (KubernetesClientException e) {
             if (e.getCode() == CONFLICT || e.getCode() == NOT_FOUND) {
                 return Optional.empty();

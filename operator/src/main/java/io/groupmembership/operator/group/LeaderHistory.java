@@ -3,6 +3,9 @@ package io.groupmembership.operator.group;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * How well a group's leaders have served, as far as this operator has seen. A new operator starts its waits again.
@@ -13,13 +16,20 @@ import java.util.List;
  * @param unreadyLeaders how many leaders were unready for some time when they lost the lead, since one last served for long
  */
 record LeaderHistory(
-        Instant knownSince, long token, Instant leadsSince, boolean serves, Instant changedAt, int unreadyLeaders) {
+        Instant knownSince,
+        long token,
+        Instant leadsSince,
+        boolean serves,
+        Instant changedAt,
+        int unreadyLeaders,
+        Set<UUID> podUids,
+        Instant podsChangedAt) {
     private static final Duration UNREADY_TIME = Duration.ofSeconds(10);
     private static final Duration RECOVERY_TIME = Duration.ofMinutes(5);
     private static final int MAX_DOUBLINGS = 6;
 
     static LeaderHistory from(Instant now) {
-        return new LeaderHistory(now, 0, now, false, now, 0);
+        return new LeaderHistory(now, 0, now, false, now, 0, Set.of(), now);
     }
 
     static Duration doubled(Duration time, int times) {
@@ -34,6 +44,7 @@ record LeaderHistory(
                 .orElse(0);
         boolean servesNow = pods.stream().anyMatch(Contender::serves);
         boolean wasReplaced = present != token && token != 0 && isUnservedFor(UNREADY_TIME, leadsSince, now);
+        Set<UUID> uids = pods.stream().map(one -> one.pod().uid()).collect(Collectors.toSet());
         boolean hasRecovered = serves && !now.isBefore(changedAt.plus(RECOVERY_TIME));
         return new LeaderHistory(
                 knownSince,
@@ -41,7 +52,9 @@ record LeaderHistory(
                 present == token ? leadsSince : now,
                 servesNow,
                 servesNow == serves ? changedAt : now,
-                hasRecovered ? 0 : unreadyLeaders + (wasReplaced ? 1 : 0));
+                hasRecovered ? 0 : unreadyLeaders + (wasReplaced ? 1 : 0),
+                uids,
+                uids.equals(podUids) ? podsChangedAt : now);
     }
 
     /** @param from earlier time does not count */

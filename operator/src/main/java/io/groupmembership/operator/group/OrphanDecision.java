@@ -89,6 +89,8 @@ sealed interface OrphanDecision {
     }
 
     private static OrphanDecision tell(GroupObject object, GroupStatus status) {
-        return status.equals(object.status()) ? new Nothing() : new Tell(object, status);
+        return status.toBuilder().revisions(object.status().revisions()).build().equals(object.status())
+                ? new Nothing()
+                : new Tell(object, status);
     }
 }

@@ -49,7 +49,7 @@ record Revisions(
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
 
     /** The kubelet reports a crash a moment after the lead is lost. */
-    private static final Duration CAUSE_WITHIN = Duration.ofSeconds(3);
+    static final Duration CAUSE_WITHIN = Duration.ofSeconds(3);
 
     private static final Duration RETURNS_WITHIN = Duration.ofSeconds(30);
 
@@ -60,7 +60,10 @@ record Revisions(
     /** Equal to the stored ones if nothing is due. */
     List<RevisionStatus> next() {
         Map<String, RevisionStatus> next = new LinkedHashMap<>();
-        stored.stream().filter(one -> !isObsolete(one)).forEach(one -> next.put(one.id(), advance(one)));
+        stored.stream()
+                .filter(one ->
+                        !isObsolete(one) || now.isBefore(history.podsChangedAt().plus(RETURNS_WITHIN)))
+                .forEach(one -> next.put(one.id(), advance(one)));
         wanted().forEach(one -> one.trial()
                 .filter(_ -> next.size() < RevisionStatus.MAX)
                 .ifPresent(trial -> next.computeIfAbsent(trial.revision().id(), _ -> first(trial))));
@@ -94,7 +97,7 @@ record Revisions(
     }
 
     /** A verdict stays while its pods are being replaced, and while its workload is scaled to zero. */
-    private boolean isObsolete(RevisionStatus revision) {
+    boolean isObsolete(RevisionStatus revision) {
         return pods.stream().noneMatch(one -> one.belongsTo(revision))
                 && (stored.size() >= RevisionStatus.MAX
                         || stored.stream()
@@ -116,8 +119,11 @@ record Revisions(
                 0,
                 0,
                 null,
+                null,
                 null);
-        return hasPassed(fresh)
+        boolean isFirstInstall =
+                trial.terms().isEmpty() && stored.isEmpty() && pods.stream().allMatch(one -> one.belongsTo(fresh));
+        return hasPassed(fresh) || isFirstInstall
                 ? enter(fresh, PASSED, null)
                 : podsOf(fresh)
                         .filter(one -> one.trial().orElseThrow().state().startsWith("failed"))
@@ -140,7 +146,7 @@ record Revisions(
         }
         if (one.pod() != null && deleted.contains(one.pod().uid())) {
             // the attempt causes a pause, in which a rollback deletes the other pods too
-            return new RevisionStatus(one.id(), one.workload(), one.name(), UNTRIED, now, 1, 0, 0, null, null);
+            return new RevisionStatus(one.id(), one.workload(), one.name(), UNTRIED, now, 1, 0, 0, null, null, null);
         }
         Optional<Contender> named =
                 podsOf(one).filter(pod -> pod.isNamedBy(one)).findFirst();
@@ -161,7 +167,8 @@ record Revisions(
                                 one.crashes(),
                                 one.failures(),
                                 pod.snapshot(),
-                                one.message()))
+                                one.message(),
+                                null))
                         .orElse(one);
             case PREVIEW, PROMOTED -> promote(one);
             default -> one;
@@ -176,7 +183,7 @@ record Revisions(
         if (!isAlone) {
             return enter(one, PREVIEW, null);
         }
-        return stored.size() == 1 || hasLasted(one, RETURNS_WITHIN) ? enter(one, PASSED, null) : one;
+        return hasLasted(one, RETURNS_WITHIN) ? enter(one, PASSED, null) : one;
     }
 
     private Optional<RevisionStatus> begin() {
@@ -197,15 +204,32 @@ record Revisions(
                         || hasLasted(one, LeaderHistory.doubled(FIRST_PAUSE, one.attempts() - 1));
             case FAILED ->
                 !history.serves()
-                        && established()
-                                .map(old -> old.pod().lead().startLimit())
-                                .max(Comparator.naturalOrder())
-                                .filter(limit -> limit.isPositive()
-                                        && history.isUnservedFor(
-                                                LeaderHistory.doubled(limit, one.failures() - 1), one.since(), now))
-                                .isPresent();
+                        && ((pod.leads()
+                                        && established().findAny().isPresent()
+                                        && established().allMatch(Contender::keepsCrashing))
+                                || established()
+                                        .map(this::timeToServe)
+                                        .max(Comparator.naturalOrder())
+                                        .filter(time -> time.isPositive()
+                                                && history.isUnservedFor(
+                                                        LeaderHistory.doubled(time, one.failures() - 1),
+                                                        one.since(),
+                                                        now))
+                                        .isPresent());
             default -> false;
         };
+    }
+
+    /** Its limit may be long because of migrations, so its own trial shows better how long it needs. */
+    private Duration timeToServe(Contender old) {
+        Duration limit = old.pod().lead().startLimit();
+        return stored.stream()
+                .filter(old::belongsTo)
+                .flatMap(one -> Stream.ofNullable(one.trialSeconds()))
+                .map(seconds -> Duration.ofSeconds(2 * seconds).plus(FIRST_PAUSE))
+                .filter(time -> time.compareTo(limit) < 0)
+                .findFirst()
+                .orElse(limit);
     }
 
     private RevisionStatus judge(RevisionStatus one, Contender tried) {
@@ -252,7 +276,7 @@ record Revisions(
             return end(one, false, 0, "its sidecar has restarted");
         }
         boolean isLate = one.phase().equals(LEADING) && hasLasted(one, QUICK);
-        return end(one, isLate || one.crashes() + 1 >= MAX_CRASHES, 1, why);
+        return end(one, isLate || one.failures() > 0 || one.crashes() + 1 >= MAX_CRASHES, 1, why);
     }
 
     private static String logs(Contender tried, String option) {
@@ -261,20 +285,20 @@ record Revisions(
                 + pod.memberContainers().getFirst() + option + ", and -c " + WaitingMessage.SIDECAR + " for its probes";
     }
 
-    /** A revision that has failed before stays failed. */
     private RevisionStatus end(RevisionStatus one, boolean fails, int crashes, String why) {
-        boolean isFailed = fails || one.failures() > 0;
+
         return new RevisionStatus(
                 one.id(),
                 one.workload(),
                 one.name(),
-                isFailed ? FAILED : UNTRIED,
+                fails ? FAILED : UNTRIED,
                 now,
                 one.attempts(),
                 one.crashes() + crashes,
-                one.failures() + (isFailed ? 1 : 0),
+                one.failures() + (fails ? 1 : 0),
                 one.pod(),
-                why);
+                why,
+                null);
     }
 
     private RevisionStatus enter(RevisionStatus one, String phase, @Nullable Contender pod) {
@@ -288,6 +312,9 @@ record Revisions(
                 one.crashes(),
                 one.failures(),
                 pod == null ? null : pod.snapshot(),
-                null);
+                null,
+                one.phase().equals(LEADING)
+                        ? Math.max(0, Duration.between(one.since(), now).toSeconds())
+                        : null);
     }
 }

@@ -12,6 +12,7 @@ import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.injection.PodTrial;
 import io.groupmembership.operator.pod.PodInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.Optional;
  */
 record TrialDecision(Revisions revisions, boolean preempts) {
     private static final Duration YIELDS_WITHIN = Duration.ofSeconds(3);
+    private static final Duration HOOK_ENDS_WITHIN = Duration.ofMinutes(2);
 
     /** The nodes preempt after 30 s at the earliest. */
     private static final Duration PREEMPTS_AFTER = Duration.ofSeconds(20);
@@ -66,6 +68,7 @@ record TrialDecision(Revisions revisions, boolean preempts) {
                         : trial.map(this::moveTo).orElseGet(this::replaceUnreadyLeader))
                 .orElseGet(() -> new Step.Nothing(trial.isPresent()
                         || !revisions.history().serves()
+                        || revisions.stored().stream().anyMatch(revisions::isObsolete)
                         || revisions.wanted().anyMatch(one -> !one.answers() || isIn(one, UNTRIED, PROMOTED))));
     }
 
@@ -95,9 +98,15 @@ record TrialDecision(Revisions revisions, boolean preempts) {
                 .map(one -> new Step.Annotate(one.pod(), PodTrial.STATE_ANNOTATION, "passed"));
     }
 
+    /** If the lead has just changed, the pod may have led and crashed already. */
+    private boolean isSettled(RevisionStatus trial) {
+        Instant changed = revisions.history().leadsSince();
+        return !changed.isAfter(trial.since()) || !revisions.now().isBefore(changed.plus(Revisions.CAUSE_WITHIN));
+    }
+
     private Optional<Step> moveTo(RevisionStatus trial) {
         return tried(trial)
-                .filter(_ -> trial.phase().equals(WAITING))
+                .filter(_ -> trial.phase().equals(WAITING) && isSettled(trial))
                 .map(one -> new Step.MoveLead(one.pod(), Optional.empty()));
     }
 
@@ -133,13 +142,14 @@ record TrialDecision(Revisions revisions, boolean preempts) {
                         one.pod(), PodTrial.HOLD_ANNOTATION, one.pod().lead().held() ? "" : "true"));
     }
 
-    /** A pod whose launcher runs a hook does yield, and a drain would take its traffic too early. */
+    /** A drain would take the traffic from a pod that still runs its hook. */
     private boolean isInTheWay(Contender one, Contender tried, RevisionStatus trial) {
         PodInfo.LeadInfo lead = one.pod().lead();
         return trial.phase().equals(LEADING)
                 ? preempts
                         && lead.priority() > tried.pod().lead().priority()
                         && revisions.hasLasted(trial, PREEMPTS_AFTER)
-                : (one.leads() || lead.held()) && !lead.hasHook() && revisions.hasLasted(trial, YIELDS_WITHIN);
+                : ((one.leads() && isSettled(trial)) || lead.held())
+                        && revisions.hasLasted(trial, lead.hasHook() ? HOOK_ENDS_WITHIN : YIELDS_WITHIN);
     }
 }

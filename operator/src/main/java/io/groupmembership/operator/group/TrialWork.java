@@ -1,5 +1,6 @@
 package io.groupmembership.operator.group;
 
+import io.groupmembership.crds.Group;
 import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.group.TrialDecision.Step;
@@ -42,12 +43,16 @@ record TrialWork(
         Memory memory)
         implements WriteScheduler.Work<GroupKey> {
     private static final Logger LOG = Logger.getLogger(TrialWork.class);
+    private static final Duration STORE_AGAIN_AFTER = Duration.ofSeconds(30);
     private static final Turn SOON = new Turn.Nothing(Optional.of(Duration.ofSeconds(1)));
 
     /** What is lost with the operator. A deletion that it has not seen counts as an eviction. */
     static final class Memory {
         private final Map<GroupKey, LeaderHistory> histories = new ConcurrentHashMap<>();
         private final InverseIndex<GroupKey, String> deleted = new InverseIndex<>();
+
+        /** When the API server last dropped the revisions, because its CRD is of an earlier release. */
+        private volatile Instant droppedAt = Instant.EPOCH;
     }
 
     /** Returns the groups that need a turn. A deleted pod may be gone by then. */
@@ -96,18 +101,15 @@ record TrialWork(
                 memory.histories.getOrDefault(group, LeaderHistory.from(now)).next(pods, now);
         memory.histories.put(group, history);
         Revisions revisions = new Revisions(stored, pods, deleted, history, now);
-        // without an object, no trial can begin, but what the pods show still counts
-        Step next = object.isPresent()
+        // while nothing can be stored, no trial can begin, but what the pods show still counts
+        Step next = object.isPresent() && now.isAfter(memory.droppedAt.plus(STORE_AGAIN_AFTER))
                 ? new TrialDecision(revisions, preempts).next()
                 : new TrialDecision(new Revisions(revisions.next(), pods, deleted, history, now), preempts).act();
         return switch (next) {
             case Step.Store step ->
                 new Turn.Write(() -> {
                     writer.storeRevisions(object.orElseThrow(), step.revisions())
-                            .ifPresent(written -> {
-                                objects.groups().wrote(written);
-                                step.reports().forEach(report -> report(group, report));
-                            });
+                            .ifPresent(written -> stored(group, step, written));
                     return Outcome.AGAIN;
                 });
             case Step.Annotate step ->
@@ -144,6 +146,19 @@ record TrialWork(
                                     .isEmpty());
                 })
                 .toList();
+    }
+
+    private void stored(GroupKey group, Step.Store step, Group written) {
+        objects.groups().wrote(written);
+        if (written.getStatus().revisions().size() == step.revisions().size()) {
+            step.reports().forEach(report -> report(group, report));
+        } else {
+            memory.droppedAt = clock.instant();
+            report(
+                    group,
+                    new TrialReport(
+                            EventWriter.Type.WARNING, "OldCrds", "no trial can begin until the CRDs are upgraded"));
+        }
     }
 
     private void report(GroupKey group, TrialReport report) {

@@ -53,7 +53,12 @@ class NetworkPolicyTest {
         assertThat(ingress(policy)).containsExactly(HEARTBEAT, HEARTBEAT_BY_TCP);
         assertThat(egress(policy))
                 .containsExactlyInAnyOrder(
-                        peer(ClusterNames.PORTS.http()), ClusterNames.PORTS.udp() + "/UDP", "53/UDP", "53/TCP");
+                        peer(ClusterNames.PORTS.http()),
+                        ClusterNames.PORTS.udp() + "/UDP",
+                        "53/UDP",
+                        "53/TCP",
+                        "5353/UDP",
+                        "5353/TCP");
     }
 
     @Test

@@ -240,6 +240,51 @@ class TrialDecisionTest extends TrialWorld {
     }
 
     @Test
+    void theOldRevisionsOwnTrialShowsHowLongToWaitForIt() {
+        add("a1");
+        at(0);
+        add("a1").ready = true;
+        at(11);
+        add("b1").works = false;
+        at(20);
+        lead("b1");
+        at(21);
+        add("b1").restarts = 1;
+        add("a1").works = false;
+        lead("a1");
+        at(50);
+
+        assertThat(at(76)).isEmpty();
+        assertThat(at(77)).isEqualTo("b1");
+    }
+
+    @Test
+    void anIdlePodOfTheOldRevisionIsReplacedWithoutATrial() {
+        b1IsOnTrial();
+        add("b1").ready = true;
+        at(12);
+
+        pods.remove("a1");
+        at(900);
+        add("a2");
+
+        assertThat(at(901)).isEmpty();
+    }
+
+    @Test
+    void aPodThatHasCrashedBetweenTwoTurnsDoesNotGetTheLeadAgain() {
+        passed("a1");
+        add("b1");
+        assertThat(at(0)).isEqualTo("b1");
+
+        lead("a1");
+
+        assertThat(at(1)).isEmpty();
+        assertThat(at(3)).isEmpty();
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
     void aRollOutOfAnEarlierOperatorGoesOn() {
         passed("a1");
         add("b1").annotations.put(PodTrial.STATE_ANNOTATION, "failed");

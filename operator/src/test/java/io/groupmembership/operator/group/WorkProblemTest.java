@@ -69,6 +69,7 @@ class WorkProblemTest {
                 0,
                 0,
                 new RevisionStatus.TrialPod(RUNNING.name(), "", 7, 0, 0),
+                null,
                 null));
         var lead = new PodInfo.LeadInfo(
                 true, true, Optional.empty(), Optional.of(trial), false, 0, List.of(), Duration.ZERO, false, false, "");

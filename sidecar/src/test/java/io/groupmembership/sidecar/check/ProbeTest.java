@@ -112,7 +112,9 @@ class ProbeTest {
         HostPort place = serve(server);
 
         run(new Target.Http(true, place, "/200", NAME, ca), LONG);
-        new KubeletProbe(new DeclaredProbe.Target("https://" + place + "/200", List.of("Host: " + NAME.orElseThrow())))
+        new KubeletProbe(
+                        new DeclaredProbe.Target("https://" + place + "/200", List.of("Host: " + NAME.orElseThrow())),
+                        _ -> {})
                 .run(LONG);
         assertThatThrownBy(() -> run(new Target.Http(true, place, "/200", Optional.of("other.example"), ca), LONG))
                 .isInstanceOf(SSLHandshakeException.class);

@@ -19,7 +19,14 @@ import org.junit.platform.launcher.TestIdentifier;
  * such a class. It is for classes that use up all processors, and would make others miss their time limits.
  */
 public final class Isolation implements TestExecutionListener {
+    private static volatile boolean isWaiting;
+
     private final Map<String, FileChannel> held = new ConcurrentHashMap<>();
+
+    /** The {@link Watchdog} of the class that holds the lock limits this wait. */
+    static boolean isWaiting() {
+        return isWaiting;
+    }
 
     @Override
     public void executionStarted(TestIdentifier test) {
@@ -34,9 +41,12 @@ public final class Isolation implements TestExecutionListener {
             FileChannel channel = FileChannel.open(
                     Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             held.put(test.getUniqueId(), channel);
+            isWaiting = true;
             // the first byte keeps other classes from starting while an isolated one waits
             try (FileLock _ = channel.lock(0, 1, false)) {
                 channel.lock(1, 1, !source.getJavaClass().isAnnotationPresent(Isolated.class));
+            } finally {
+                isWaiting = false;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -77,6 +77,9 @@ public final class Watchdog implements TestExecutionListener {
     }
 
     private static void expire(String step, Duration timeout) {
+        if (Isolation.isWaiting()) {
+            return;
+        }
         List<ProcessHandle> children = ProcessHandle.current().descendants().toList();
         CompletableFuture.delayedExecutor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> Runtime.getRuntime().halt(EXIT_CODE));

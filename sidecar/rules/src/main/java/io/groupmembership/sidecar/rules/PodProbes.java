@@ -92,6 +92,7 @@ public final class PodProbes {
         follow();
         List<DeclaredProbe> awaited = unproven()
                 .filter(probe -> probe.target().isPresent() && mayBegin(probe))
+                .filter(probe -> probe.isAwaited() || probe.kind() == DeclaredProbe.Kind.STARTUP)
                 .toList();
         if (awaited.isEmpty() || !agent.agenda.hasReached(pauseEndsNanos)) {
             return Optional.empty();

@@ -232,6 +232,7 @@ final class Namespace implements AutoCloseable {
                 .list()
                 .getItems()
                 .stream()
+                .filter(slice -> slice.getEndpoints() != null)
                 .flatMap(slice -> slice.getEndpoints().stream())
                 .filter(endpoint -> Boolean.TRUE.equals(endpoint.getConditions().getReady()))
                 .map(endpoint -> endpoint.getTargetRef().getName())

@@ -97,6 +97,11 @@ class StandbyComparisonIT {
                 one.release("sleep 30; " + READY).awaitRollOut();
                 assertThat(one.runs()).containsExactly("v1", "v2");
             }),
+            new Row("forced-deletion", USUAL, one -> {
+                one.namespace.kubectl("delete", "pod", one.active(), "--force", "--grace-period=0");
+                one.await("another run has begun").until(() -> one.read("runs").size() > 1);
+            }),
+            new Row("evicted-spare", one -> one.kind = "StatefulSet", StandbyComparisonIT::evictASpare),
             new Row("scale-down", USUAL, StandbyComparisonIT::scaleDown),
             new Row("stateful-set", one -> one.kind = "StatefulSet", one -> {
                 one.release("sleep 5; " + READY).awaitRollOut();
@@ -193,6 +198,26 @@ class StandbyComparisonIT {
             one.awaitMessage(one.newest());
             one.namespace.kubectl("delete", "pod", one.newest());
             one.awaitRollOut();
+        }
+    }
+
+    /** The gap is that of installing a second workload, which takes the lead. */
+    private static void evictASpare(Singleton one) {
+        one.workload = one.hasStandby ? "second" : one.name;
+        one.release(READY).awaitRollOut();
+        if (one.hasStandby) {
+            one.scale(one.name, 1);
+            one.namespace.awaitMembers(one.name, 3);
+            one.namespace
+                    .client()
+                    .pods()
+                    .inNamespace(one.namespace.name())
+                    .withName(one.name + "-0")
+                    .evict();
+            one.assertRunsStay("v1", "v2");
+            one.workload = one.name;
+            one.awaitRollOut();
+            one.assertRunsStay("v1", "v2");
         }
     }
 
