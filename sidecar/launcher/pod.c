@@ -178,9 +178,10 @@ static void pass_signal(int signals) {
         ending = true;
         ended_by = run.phase == RUNNING ? 0 : (int)info.ssi_signo;
     }
-    // many programs abort at a second stop signal
-    bool is_repeated = run.phase != RUNNING && (int)info.ssi_signo == run.stop_signal;
-    if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE && !is_repeated) {
+    if (run.phase == IN_HOOK && (int)info.ssi_signo == run.stop_signal) {
+        // if it were only passed on, a second one would follow the hook
+        send_stop_signal();
+    } else if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE) {
         processes_pass(run.pid, (int)info.ssi_signo);
     }
 }

@@ -42,7 +42,9 @@ final class GroupHealth {
         GroupSummary group = facts.group().get();
         Optional<String> refusal =
                 failed(status, Set.of(GroupStatus.READY)).stream().findFirst();
-        List<WorkProblem> problems = group.members() == 0 ? List.of() : facts.problems();
+        List<WorkProblem> problems = facts.problems().stream()
+                .filter(one -> group.members() > 0 || one.reason().equals("TrialFailed"))
+                .toList();
         Optional<WorkProblem> worst = problems.stream().findFirst();
         List<String> faults = faults(status, group, roster, problems);
         String message = refusal.orElseGet(() -> Stream.concat(

@@ -204,32 +204,32 @@ record Revisions(
                         || hasLasted(one, LeaderHistory.doubled(FIRST_PAUSE, one.attempts() - 1));
             case FAILED ->
                 !history.serves()
-                        && ((pod.leads()
-                                        && established().findAny().isPresent()
-                                        && established().allMatch(Contender::keepsCrashing))
-                                || established()
-                                        .map(this::timeToServe)
-                                        .max(Comparator.naturalOrder())
-                                        .filter(time -> time.isPositive()
-                                                && history.isUnservedFor(
-                                                        LeaderHistory.doubled(time, one.failures() - 1),
-                                                        one.since(),
-                                                        now))
-                                        .isPresent());
+                        && established().findAny().isPresent()
+                        && established()
+                                .allMatch(old -> (pod.leads() && old.keepsCrashing()) || hasHadItsTime(old, one));
             default -> false;
         };
     }
 
-    /** Its limit may be long because of migrations, so its own trial shows better how long it needs. */
-    private Duration timeToServe(Contender old) {
+    /**
+     * If the old revision has not served since the failure, the new one may have made it unusable. It then gets only twice the
+     * time of its own trial, because its limit may allow for long migrations. Otherwise each of its leaders gets that limit.
+     */
+    private boolean hasHadItsTime(Contender old, RevisionStatus failed) {
+        boolean hasServed = history.changedAt().isAfter(failed.since().plus(CAUSE_WITHIN));
         Duration limit = old.pod().lead().startLimit();
-        return stored.stream()
-                .filter(old::belongsTo)
+        Duration time = stored.stream()
+                .filter(one -> old.belongsTo(one) && !hasServed)
                 .flatMap(one -> Stream.ofNullable(one.trialSeconds()))
                 .map(seconds -> Duration.ofSeconds(2 * seconds).plus(FIRST_PAUSE))
-                .filter(time -> time.compareTo(limit) < 0)
+                .filter(one -> one.compareTo(limit) < 0)
                 .findFirst()
                 .orElse(limit);
+        return time.isPositive()
+                && history.isUnservedFor(
+                        LeaderHistory.doubled(time, failed.failures() - 1),
+                        hasServed ? history.leadsSince() : failed.since(),
+                        now);
     }
 
     private RevisionStatus judge(RevisionStatus one, Contender tried) {

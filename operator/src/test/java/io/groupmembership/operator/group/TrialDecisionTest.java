@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TrialDecisionTest extends TrialWorld {
     private void b1IsOnTrial() {
@@ -239,8 +241,9 @@ class TrialDecisionTest extends TrialWorld {
         assertThat(held()).containsExactly("b1");
     }
 
-    @Test
-    void theOldRevisionsOwnTrialShowsHowLongToWaitForIt() {
+    @ParameterizedTest
+    @CsvSource({"false, 77", "true, 130"})
+    void anOldRevisionThatHasServedSinceTheFailureGetsMoreTime(boolean hasServed, int retry) {
         add("a1");
         at(0);
         add("a1").ready = true;
@@ -250,12 +253,14 @@ class TrialDecisionTest extends TrialWorld {
         lead("b1");
         at(21);
         add("b1").restarts = 1;
-        add("a1").works = false;
+        add("a1").works = hasServed;
         lead("a1");
         at(50);
+        add("a1").works = false;
+        at(60);
 
-        assertThat(at(76)).isEmpty();
-        assertThat(at(77)).isEqualTo("b1");
+        assertThat(at(retry - 1)).isEmpty();
+        assertThat(at(retry)).isEqualTo("b1");
     }
 
     @Test

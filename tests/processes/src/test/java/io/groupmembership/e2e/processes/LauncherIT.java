@@ -203,6 +203,18 @@ class LauncherIT {
     }
 
     @Test
+    void aStopSignalDuringTheHookArrivesAtOnce() throws Exception {
+        Group group = new Group(cluster, "signalled").withPolicy(ENDLESS);
+        Pod a = podWithHook(group, "echo hook >>lines; sleep 600");
+        drain(group, "a", true);
+        awaitLines("a runs", "hook");
+
+        a.launcher.toHandle().destroy();
+
+        awaitLines("a runs", "hook", "a stops", "b runs");
+    }
+
+    @Test
     void theDeadlineEndsAHookThatHangs() throws Exception {
         Group group = new Group(cluster, "hung").withPolicy(Map.of("intervalMillis", 1_000, "misses", 8));
         Pod a = podWithHook(group, "trap '' TERM; echo hook >>lines; sleep 600");
