@@ -19,7 +19,7 @@ final class FailoverTimes {
     static final long RETURN_NANOS = 70 * World.SECOND;
 
     private static final long MARGIN_NANOS = 3 * World.SECOND;
-    private static final long DISCONNECTED_NANOS = 8 * World.SECOND;
+    private static final long DISCONNECTED_NANOS = 11 * World.SECOND;
 
     private final Simulation simulation;
     private final Conditions conditions;

@@ -23,6 +23,7 @@ class LivenessSimulationTest {
             101004, a late request of an application does not hide its end
             104604, a shorter interval does not make a silent member available
             121791, a disconnected sidecar waits out its last promise
+            543642, an agent needs seconds to notice a silent stream even with short intervals
             """)
     void aSeedThatOnceFailedPasses(long seed, String what) {
         assertThat(Simulation.run(Plan.ofLiveness(seed), Parts.PRODUCTION).violation())
