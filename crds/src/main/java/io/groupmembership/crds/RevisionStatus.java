@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when the phase began
  * @param attempts how many trials have begun
  * @param crashes how many of them the program has ended early
- * @param failures how often the revision has entered the phase Failed
+ * @param failures how often the revision has failed
  * @param pod the one that is on trial, or whose deletion starts another trial
  * @param message why the last trial has ended
  * @param trialSeconds how long it has led until it passed

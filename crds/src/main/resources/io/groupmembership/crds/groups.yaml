@@ -461,7 +461,7 @@ spec:
                       failures:
                         type: integer
                         format: int32
-                        description: How often the revision has entered the phase Failed.
+                        description: How often the revision has failed.
                         minimum: 0
                       pod:
                         type: object

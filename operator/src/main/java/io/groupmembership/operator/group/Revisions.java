@@ -206,17 +206,19 @@ record Revisions(
                 !history.serves()
                         && established().findAny().isPresent()
                         && established()
-                                .allMatch(old -> (pod.leads() && old.keepsCrashing()) || hasHadItsTime(old, one));
+                                .allMatch(old -> (pod.leads() && old.keepsCrashing() && !hasServedSince(one))
+                                        || hasHadItsTime(old, one));
             default -> false;
         };
     }
 
     /**
      * If the old revision has not served since the failure, the new one may have made it unusable. It then gets only twice the
-     * time of its own trial, because its limit may allow for long migrations. Otherwise each of its leaders gets that limit.
+     * time of its own trial, because its limit may allow for long migrations. Otherwise a leader gets that limit, and
+     * all of them together twice as much.
      */
     private boolean hasHadItsTime(Contender old, RevisionStatus failed) {
-        boolean hasServed = history.changedAt().isAfter(failed.since().plus(CAUSE_WITHIN));
+        boolean hasServed = hasServedSince(failed);
         Duration limit = old.pod().lead().startLimit();
         Duration time = stored.stream()
                 .filter(one -> old.belongsTo(one) && !hasServed)
@@ -225,11 +227,14 @@ record Revisions(
                 .filter(one -> one.compareTo(limit) < 0)
                 .findFirst()
                 .orElse(limit);
-        return time.isPositive()
-                && history.isUnservedFor(
-                        LeaderHistory.doubled(time, failed.failures() - 1),
-                        hasServed ? history.leadsSince() : failed.since(),
-                        now);
+        Duration wait = LeaderHistory.doubled(time, failed.failures() - 1);
+        return wait.isPositive()
+                && (history.isUnservedFor(wait, hasServed ? history.leadsSince() : failed.since(), now)
+                        || history.isUnservedFor(wait.multipliedBy(2), failed.since(), now));
+    }
+
+    private boolean hasServedSince(RevisionStatus failed) {
+        return history.changedAt().isAfter(failed.since().plus(CAUSE_WITHIN));
     }
 
     private RevisionStatus judge(RevisionStatus one, Contender tried) {
@@ -291,7 +296,7 @@ record Revisions(
                 one.id(),
                 one.workload(),
                 one.name(),
-                fails ? FAILED : UNTRIED,
+                fails || one.failures() > 0 ? FAILED : UNTRIED,
                 now,
                 one.attempts(),
                 one.crashes() + crashes,

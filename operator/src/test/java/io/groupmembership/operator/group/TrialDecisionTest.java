@@ -290,6 +290,27 @@ class TrialDecisionTest extends TrialWorld {
     }
 
     @Test
+    void oldLeadersThatTakeTurnsDoNotPreventARetryWhoseInterruptionChangesNoVerdict() {
+        b1IsOnTrial();
+        at(71);
+        lead("a1");
+        at(72);
+        add("a1").works = false;
+        for (int second = 100; second < 240; second += 20) {
+            lead("a1");
+            assertThat(at(second)).isEmpty();
+        }
+        assertThat(at(240)).isEqualTo("b1");
+
+        pods.remove("b1");
+        add("a1").works = true;
+        at(241);
+
+        assertThat(at(900)).isEmpty();
+        assertThat(held()).containsExactly("b2");
+    }
+
+    @Test
     void aRollOutOfAnEarlierOperatorGoesOn() {
         passed("a1");
         add("b1").annotations.put(PodTrial.STATE_ANNOTATION, "failed");
