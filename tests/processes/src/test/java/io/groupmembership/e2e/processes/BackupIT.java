@@ -9,6 +9,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +101,10 @@ class BackupIT {
                 .isEqualTo("rw-------");
         assertThat(refused(4, "backup", backup.toString(), "--admin", admin)).contains("exists", "--force");
         assertThat(done("backup", "--verify", backup.toString())).contains("is intact: cluster local (");
-        assertThat(refused(5, "backup", directory.resolve("none").toString(), "--admin", admin))
-                .contains("no node answers at http://" + admin);
+        // a restored cluster may have got the ports of the one that was killed
+        String nobody = "127.0.0.1:" + FreePorts.next();
+        assertThat(refused(5, "backup", directory.resolve("none").toString(), "--admin", nobody))
+                .contains("no node answers at http://" + nobody);
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .doesNotContain("none", "none.part", "cluster.gmbackup.part");
