@@ -20,38 +20,6 @@ final class Singleton {
     /** The script that makes it ready. Its directory is served, and /data outlives its pods. */
     static final String READY = "touch ready";
 
-    private static final String MANIFEST = """
-            apiVersion: apps/v1
-            kind: %1$s
-            metadata: {name: %2$s, labels: {app: %3$s}}
-            spec:
-              replicas: %4$d
-              %5$s
-              selector: {matchLabels: {workload: %2$s}}
-              template:
-                metadata:
-                  labels: {workload: %2$s, app: %3$s, version: v%6$d, %7$s}
-                  annotations: {%8$s}
-                spec:
-                  shareProcessNamespace: true
-                  volumes: [{name: data, hostPath: {path: %9$s/%3$s, type: DirectoryOrCreate}}]
-                  containers:
-                    - name: app
-                      image: APPLICATION_IMAGE
-                      volumeMounts: [{name: data, mountPath: /data}]
-                      %10$s
-                      command: [sh, -c]
-                      args:
-                        - |
-                          trap exit TERM
-                          read -r began _ </proc/uptime
-                          while :; do echo "v%6$d $began" >>/data/runs; sleep 0.3; done &
-                          cd /dev/shm; rm -f ready
-                          httpd -f -p 8080 &
-                          (%11$s) &
-                          wait $! && wait
-                    %12$s
-            """;
     private static final String DIRECTORY = "/var/lib/singletons/" + UUID.randomUUID();
 
     final Namespace namespace;
@@ -106,19 +74,50 @@ final class Singleton {
     }
 
     Singleton release(String script) {
-        namespace.apply(MANIFEST.formatted(
-                kind,
-                workload,
-                name,
-                hasStandby ? 2 : 1,
-                hasStandby || !kind.equals("Deployment") ? strategy : "strategy: {type: Recreate}",
-                ++version,
-                hasStandby ? "groupmembership.io/group: " + name + ", " + labels : "",
-                hasStandby ? joined(annotations, "groupmembership.io/", ", ") : "",
-                DIRECTORY,
-                joined(fields, "", "\n" + " ".repeat(10)),
-                script,
-                secondContainer));
+        namespace.apply("""
+            apiVersion: apps/v1
+            kind: %1$s
+            metadata: {name: %2$s, labels: {app: %3$s}}
+            spec:
+              replicas: %4$d
+              %5$s
+              selector: {matchLabels: {workload: %2$s}}
+              template:
+                metadata:
+                  labels: {workload: %2$s, app: %3$s, version: v%6$d, %7$s}
+                  annotations: {%8$s}
+                spec:
+                  shareProcessNamespace: true
+                  volumes: [{name: data, hostPath: {path: %9$s/%3$s, type: DirectoryOrCreate}}]
+                  containers:
+                    - name: app
+                      image: APPLICATION_IMAGE
+                      volumeMounts: [{name: data, mountPath: /data}]
+                      %10$s
+                      command: [sh, -c]
+                      args:
+                        - |
+                          trap exit TERM
+                          read -r began _ </proc/uptime
+                          while :; do echo "v%6$d $began" >>/data/runs; sleep 0.3; done &
+                          cd /dev/shm; rm -f ready
+                          httpd -f -p 8080 &
+                          (%11$s) &
+                          wait $! && wait
+                    %12$s
+            """.formatted(
+                        kind,
+                        workload,
+                        name,
+                        hasStandby ? 2 : 1,
+                        hasStandby || !kind.equals("Deployment") ? strategy : "strategy: {type: Recreate}",
+                        ++version,
+                        hasStandby ? "groupmembership.io/group: " + name + ", " + labels : "",
+                        hasStandby ? joined(annotations, "groupmembership.io/", ", ") : "",
+                        DIRECTORY,
+                        joined(fields, "", "\n" + " ".repeat(10)),
+                        script,
+                        secondContainer));
         return this;
     }
 
