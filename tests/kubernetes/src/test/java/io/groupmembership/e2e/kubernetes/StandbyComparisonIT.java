@@ -31,20 +31,23 @@ class StandbyComparisonIT {
     private static final Duration PLAIN_TIMEOUT = Duration.ofSeconds(45);
     private static final String MIGRATES = "touch /data/migrated; sleep 25; " + READY;
     private static final String KILL_SIDECAR = "kill -KILL $(pidof java)";
-    private static final Consumer<Singleton> USUAL = _ -> {};
 
     /** @param shape sets up the first release */
-    private record Row(String name, Consumer<Singleton> shape, Consumer<Singleton> step) {}
+    private record Row(String name, Consumer<Singleton> shape, Consumer<Singleton> step) {
+        Row(String name, Consumer<Singleton> step) {
+            this(name, _ -> {}, step);
+        }
+    }
 
     private static final List<Row> ROWS = List.of(
             new Row(
                     "long-migration",
                     one -> one.annotations.put("trial-limit", "20s"),
                     one -> one.release(MIGRATES).awaitRollOut()),
-            new Row("never-ready", USUAL, StandbyComparisonIT::evictAFailedRelease),
-            new Row("migration", USUAL, one -> one.release(MIGRATES).awaitRollOut()),
-            new Row("roll-out", USUAL, one -> one.release(READY).awaitRollOut()),
-            new Row("deletion", USUAL, Singleton::deleteActive),
+            new Row("never-ready", StandbyComparisonIT::evictAFailedRelease),
+            new Row("migration", one -> one.release(MIGRATES).awaitRollOut()),
+            new Row("roll-out", one -> one.release(READY).awaitRollOut()),
+            new Row("deletion", Singleton::deleteActive),
             new Row(
                     "unready",
                     one -> one.annotations.put("lead", "ready"),
@@ -77,12 +80,10 @@ class StandbyComparisonIT {
                     }),
             new Row(
                     "one-crash",
-                    USUAL,
                     one -> one.release("mkdir /data/crashed && exit 1; " + READY)
                             .awaitRollOut()),
             new Row(
                     "killed-sidecar",
-                    USUAL,
                     one -> one.release("mkdir /data/killed && " + KILL_SIDECAR + "; " + READY)
                             .awaitRollOut()),
             new Row(
@@ -90,19 +91,19 @@ class StandbyComparisonIT {
                     one -> one.fields.put(
                             "readinessProbe", "{exec: {command: [test, -e, /dev/shm/ready]}, periodSeconds: 30}"),
                     Singleton::deleteActive),
-            new Row("hanging-probe", USUAL, one -> {
+            new Row("hanging-probe", one -> {
                 one.fields.put(
                         "startupProbe",
                         "{exec: {command: [sh, -c, 'until test -e /dev/shm/ready; do sleep 0.5; done']}, periodSeconds: 1, timeoutSeconds: 4, failureThreshold: 10}");
                 one.release("sleep 30; " + READY).awaitRollOut();
                 assertThat(one.runs()).containsExactly("v1", "v2");
             }),
-            new Row("forced-deletion", USUAL, one -> {
+            new Row("forced-deletion", one -> {
                 one.namespace.kubectl("delete", "pod", one.active(), "--force", "--grace-period=0");
                 one.await("another run has begun").until(() -> one.read("runs").size() > 1);
             }),
             new Row("evicted-spare", one -> one.kind = "StatefulSet", StandbyComparisonIT::evictASpare),
-            new Row("scale-down", USUAL, StandbyComparisonIT::scaleDown),
+            new Row("scale-down", StandbyComparisonIT::scaleDown),
             new Row("stateful-set", one -> one.kind = "StatefulSet", one -> {
                 one.release("sleep 5; " + READY).awaitRollOut();
                 one.release("sleep 5; " + READY).awaitRollOut();
