@@ -120,7 +120,7 @@ final class KubernetesCheck {
         if (!faulty.isEmpty()) {
             findings.add(Finding.warning(
                     "after its own restart, a kubelet of 1.35.0 to 1.35.3 does not restart the crashed containers of members: "
-                            + String.join(", ", faulty.stream().limit(MAX_NAMED).toList())
+                            + named(faulty)
                             + (faulty.size() > MAX_NAMED ? " and " + (faulty.size() - MAX_NAMED) + " more" : ""),
                     "upgrade these kubelets to 1.35.4 or newer"));
         }
@@ -436,7 +436,7 @@ final class KubernetesCheck {
         }
     }
 
-    private static String named(List<String> pods) {
-        return String.join(", ", pods.subList(0, Math.min(MAX_NAMED, pods.size())));
+    private static String named(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
     }
 }

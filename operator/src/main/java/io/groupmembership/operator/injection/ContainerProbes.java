@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the kubelet
  * would run it only once.
  *
- * <p>The pod's other containers may depend on the command, so their probes are forwarded too, where that is possible.
+ * <p>The pod's other containers may depend on the command, so their probes are forwarded too, if possible.
  *
  * @param declared the original probes, for the sidecar
  * @param rewritten the new probes of each container, by their field
