@@ -48,6 +48,7 @@ nav:
           - docs/spring.md
           - docs/python.md
           - docs/go.md
+          - docs/servers.md
       - Kubernetes:
           - docs/charts.md
           - docs/pods.md

@@ -24,6 +24,9 @@ const (
 	// An agent sends something every 15 s, and may need 30 s to find a node that answers.
 	longLimit  = 45 * time.Second
 	shortLimit = 2 * time.Second
+
+	// A whole view is one line of a stream.
+	maxLineBytes = 1 << 30
 )
 
 // direct ignores HTTP_PROXY, because a proxy would ask its own machine.
@@ -59,6 +62,17 @@ func (r *refusal) Error() string {
 
 // request passes the answer to take, or each event of a stream. It fails if the agent is silent for the limit.
 func request[T any](ctx context.Context, a agent, method, target string, limit time.Duration, take func(T) error) error {
+	return exchange(ctx, a, method, target, http.Header{}, limit, func(one event[T]) error { return take(one.data) })
+}
+
+type event[T any] struct {
+	header http.Header // of the response
+	kind   string
+	data   T
+}
+
+// exchange is like request, with headers and the types of events.
+func exchange[T any](ctx context.Context, a agent, method, target string, header http.Header, limit time.Duration, take func(event[T]) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	silence := time.AfterFunc(limit, func() { cancel(fmt.Errorf("no answer for %s", limit)) })
@@ -68,6 +82,7 @@ func request[T any](ctx context.Context, a agent, method, target string, limit t
 	if err != nil {
 		return err
 	}
+	req.Header = header
 	response, err := direct.Do(req)
 	if err != nil {
 		return fmt.Errorf("can't reach the agent at %s: %w", a, err)
@@ -77,20 +92,24 @@ func request[T any](ctx context.Context, a agent, method, target string, limit t
 		problem, _ := io.ReadAll(io.LimitReader(response.Body, 1000))
 		return &refusal{a, response.StatusCode, problem}
 	}
+	var kind string
 	decode := func(from io.Reader) error {
 		var one T
 		if err := json.NewDecoder(from).Decode(&one); err != nil {
 			return fmt.Errorf("the agent at %s has sent an invalid answer: %w", a, err)
 		}
-		return take(one)
+		return take(event[T]{response.Header, kind, one})
 	}
 	if response.Header.Get("Content-Type") != "text/event-stream" {
 		return decode(response.Body)
 	}
 	lines := bufio.NewScanner(response.Body)
+	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {
 		silence.Reset(limit)
-		if data, ok := bytes.CutPrefix(lines.Bytes(), []byte("data:")); ok {
+		if name, ok := bytes.CutPrefix(lines.Bytes(), []byte("event:")); ok {
+			kind = string(bytes.TrimSpace(name))
+		} else if data, ok := bytes.CutPrefix(lines.Bytes(), []byte("data:")); ok {
 			if err := decode(bytes.NewReader(data)); err != nil {
 				return err
 			}
@@ -100,9 +119,4 @@ func request[T any](ctx context.Context, a agent, method, target string, limit t
 		return fmt.Errorf("can't reach the agent at %s: %w", a, err)
 	}
 	return nil
-}
-
-// giveBack ends a promise early. If that fails, the promise runs out.
-func (a agent) giveBack(method, target string) {
-	_ = request(context.Background(), a, method, target, shortLimit, func(struct{}) error { return nil })
 }

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 )
 
-// nowNanos reads CLOCK_BOOTTIME, which the agent uses too. Unlike Go's clock, it counts the time of a suspension.
+// nowNanos reads CLOCK_BOOTTIME. Unlike Go's clock, it counts the time of a suspension.
 func nowNanos() int64 {
 	const clockBoottime = 7
 	var now syscall.Timespec

@@ -2,7 +2,9 @@
 
 package groupmembership
 
-import "math"
+import "time"
 
-// nowNanos has no clock in common with the agent here, so every lease has ended. Programs still compile.
-func nowNanos() int64 { return math.MaxInt64 }
+var processStart = time.Now()
+
+// nowNanos may not count the time of a suspension here, so it is good only for a [FakeAgent].
+func nowNanos() int64 { return int64(time.Since(processStart)) }

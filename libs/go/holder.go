@@ -1,12 +1,14 @@
 package groupmembership
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
 	"math"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,60 +16,18 @@ import (
 
 const (
 	// A timer does not count the time of a suspension, so a holder of terms reads the clock this often.
-	lookPause    = 50 * time.Millisecond
-	retryPause   = 500 * time.Millisecond
-	restartPause = time.Second
+	lookPause  = 50 * time.Millisecond
+	retryPause = 500 * time.Millisecond
 )
 
-// Work runs on a goroutine of its own during a term, whose end cancels ctx. It must then return, once nothing acts
-// with the token any more: the next member starts at once. If it returns earlier, it is called again after a second.
-//
-// Errors are logged. After the end of the term, any error but [context.Canceled] means that something may still be
-// running, so the next member waits for the end of the lease.
-type Work func(ctx context.Context, term *Term) error
-
-// A Term is the time in which this process leads, or owns one shard. Once it has ended, it is never valid again.
-type Term struct {
-	Token      int64 // the fencing token: send it with each write
-	Shard      int   // 0 for the lead
-	ShardCount int   // how many shards the group has; 0 for the lead
-
-	ctx       context.Context
-	end       context.CancelFunc
-	endsNanos atomic.Int64
-	stopped   atomic.Bool
-	failed    bool // read it only after stopped
-}
-
-// Valid reports whether the work may go on now. It does no I/O. Ask before each piece of work: after a pause of the
-// process, it is false before the context is cancelled.
-func (t *Term) Valid() bool {
-	if t.ranOut() {
-		t.end()
-	}
-	return t.ctx.Err() == nil
-}
-
-// Sleep waits for that long, but only until the term ends. It returns [Term.Valid].
-func (t *Term) Sleep(d time.Duration) bool {
-	sleep(t.ctx, d)
-	return t.Valid()
-}
-
-func (t *Term) ranOut() bool { return nowNanos() >= t.endsNanos.Load() }
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
+var errNoMoreAnswers = errors.New("a FakeAgent needs no further request")
 
 // answer is what the agent promises. The lead is shard 0.
 type answer struct {
 	tokens     map[int]int64
 	endsNanos  int64
 	shardCount int
+	grace      time.Duration
 	receipt    string // what to send once all work that the answer lacks has stopped
 }
 
@@ -80,21 +40,29 @@ type holder struct {
 	work    Work
 	news    chan struct{}
 	latest  atomic.Pointer[answer]
-	failing atomic.Bool
+	offset  clockOffset
+	isFake  bool
+
+	failures     *failures // nil if each term has its own
+	keepsFailing func(*Term)
+	resigned     atomic.Int64 // a token that must not start another term
+	loggedLevel  atomic.Int64 // of the last failed request, until an answer arrives
+	returned     atomic.Bool
 
 	mu    sync.RWMutex // only supervise changes terms, so it reads them without the lock
 	terms map[int]*Term
 }
 
-func newHolder(url, path string, work Work) (*holder, error) {
-	if nowNanos() == math.MaxInt64 {
-		return nil, errors.New("a lease needs Linux, whose boot clock this process shares with its agent")
+func newHolder(url, path string, work Work, isFake bool) (h *holder, err error) {
+	h = &holder{target: path + "?reader=" + rand.Text(), work: work, isFake: isFake}
+	if !isFake {
+		if runtime.GOOS != "linux" || nowNanos() == math.MaxInt64 {
+			return nil, errors.New("a lease needs Linux, whose boot clock counts a suspension. Tests can use a FakeAgent")
+		}
+		if h.agent, err = findAgent(url); err != nil {
+			return nil, err
+		}
 	}
-	a, err := findAgent(url)
-	if err != nil {
-		return nil, err
-	}
-	h := &holder{agent: a, target: path + "?reader=" + rand.Text(), work: work}
 	h.news, h.terms = make(chan struct{}, 1), map[int]*Term{}
 	h.latest.Store(&answer{})
 	// so that a restarted container never gets the token of its previous run
@@ -110,6 +78,7 @@ func (h *holder) run(ctx context.Context, slot *atomic.Pointer[holder], ask func
 		return errors.New("another call of Run has not returned yet")
 	}
 	defer slot.Store(nil)
+	defer h.returned.Store(true)
 	// an agent that is ending waits only for readers that are connected, so follow it until the work has stopped
 	following, stopFollowing := context.WithCancel(context.WithoutCancel(ctx))
 	var follower sync.WaitGroup
@@ -118,9 +87,16 @@ func (h *holder) run(ctx context.Context, slot *atomic.Pointer[holder], ask func
 	stopFollowing()
 	follower.Wait()
 	if err == nil {
-		h.agent.giveBack("DELETE", h.target)
+		_ = h.send("DELETE", "") // if this fails, the promise runs out
 	}
 	return err
+}
+
+func (h *holder) send(method, query string) error {
+	if h.isFake {
+		return nil
+	}
+	return request(context.Background(), h.agent, method, h.target+query, shortLimit, func(struct{}) error { return nil })
 }
 
 // validTerm returns nil if there is none, or if h is nil.
@@ -143,14 +119,10 @@ func tokenOf(term *Term) (int64, bool) {
 	return term.Token, true
 }
 
-func (h *holder) take(next *answer, clock string) error {
-	if clock != "boottime" && clock != "uptime" {
-		return fmt.Errorf("the agent's clock is %q, which this process can't read", clock)
-	}
+func (h *holder) take(next *answer) {
 	h.latest.Store(next)
-	h.failing.Store(false)
+	h.loggedLevel.Store(0)
 	h.wake()
-	return nil
 }
 
 func (h *holder) wake() {
@@ -162,8 +134,15 @@ func (h *holder) wake() {
 
 func (h *holder) follow(ctx context.Context, ask func(context.Context) error) {
 	for ; ctx.Err() == nil; sleep(ctx, retryPause) {
-		if err := ask(ctx); err != nil && ctx.Err() == nil && !h.failing.Swap(true) {
-			slog.Warn("groupmembership: a request has failed; trying again", "error", err)
+		h.offset.forget()
+		err, level := ask(ctx), slog.LevelWarn
+		if errors.Is(err, errNoMoreAnswers) {
+			return
+		} else if errors.Is(err, errNoJobs) {
+			level = slog.LevelError
+		}
+		if err != nil && ctx.Err() == nil && h.loggedLevel.Swap(int64(level)) != int64(level) {
+			slog.Log(ctx, level, "groupmembership: a request has failed; trying again", "error", err)
 		}
 	}
 }
@@ -171,24 +150,28 @@ func (h *holder) follow(ctx context.Context, ask func(context.Context) error) {
 func (h *holder) supervise(ctx context.Context, acknowledge func(receipt string)) error {
 	defer context.AfterFunc(ctx, h.wake)()
 	var done string
+	var graceEndsNanos int64
 	for {
 		latest, closed := h.latest.Load(), ctx.Err() != nil
 		wanted := latest.tokens
 		if closed || nowNanos() >= latest.endsNanos {
 			wanted = nil
 		}
+		if closed && graceEndsNanos == 0 {
+			graceEndsNanos = nowNanos() + int64(latest.grace)
+		}
 		stopping, lastNanos := h.endAllBut(wanted, latest.endsNanos, closed)
 		switch {
 		case closed && !stopping:
 			return nil
-		case closed && nowNanos()-lastNanos > int64(shortLimit):
+		case closed && nowNanos()-max(lastNanos, graceEndsNanos) > int64(shortLimit):
 			return errors.New("the lease has ended, but the work has not stopped")
 		case !stopping && latest.receipt != "" && latest.receipt != done:
 			done = latest.receipt
 			acknowledge(done)
 		}
 		for shard, token := range wanted {
-			if h.terms[shard] == nil {
+			if h.terms[shard] == nil && token != h.resigned.Load() {
 				h.start(ctx, &Term{Token: token, Shard: shard, ShardCount: latest.shardCount}, latest.endsNanos)
 			}
 		}
@@ -212,6 +195,9 @@ func (h *holder) endAllBut(wanted map[int]int64, endsNanos int64, closed bool) (
 			continue
 		}
 		term.end()
+		if h.isFake {
+			term.endsNanos.Store(0) // no other member waits for this promise
+		}
 		if h.hasStopped(term, closed) {
 			h.mu.Lock()
 			delete(h.terms, shard)
@@ -232,22 +218,34 @@ func (h *holder) hasStopped(term *Term, closed bool) bool {
 
 func (h *holder) start(ctx context.Context, term *Term, endsNanos int64) {
 	term.ctx, term.end = context.WithCancel(ctx)
+	term.failures = cmp.Or(h.failures, &failures{})
 	term.endsNanos.Store(endsNanos)
 	h.mu.Lock()
 	h.terms[term.Shard] = term
 	h.mu.Unlock()
-	if h.work == nil {
-		return
+	if h.work != nil {
+		go h.repeat(term)
 	}
-	go func() {
-		for ; term.Valid(); term.Sleep(restartPause) {
-			err := h.work(term.ctx, term)
-			if ended := !term.Valid(); err != nil && !(ended && errors.Is(err, context.Canceled)) {
-				slog.Error("groupmembership: the work has failed", "token", term.Token, "error", err)
-				term.failed = ended
-			}
+}
+
+// repeat calls the work until the term has ended.
+func (h *holder) repeat(term *Term) {
+	for term.Valid() {
+		err := h.work(term.ctx, term)
+		ended := !term.Valid()
+		failed := err != nil && !(ended && errors.Is(err, context.Canceled))
+		if failed {
+			slog.Error("groupmembership: the work has failed", "token", term.Token, "error", err)
 		}
-		term.stopped.Store(true)
-		h.wake()
-	}()
+		if term.failed = failed && ended; term.failed {
+			break
+		}
+		pause, giveUp := term.failures.record(failed)
+		if giveUp {
+			h.keepsFailing(term)
+		}
+		term.Sleep(pause)
+	}
+	term.stopped.Store(true)
+	h.wake()
 }

@@ -7,13 +7,19 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"log/slog"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
-const maxShards = 65_536
+const (
+	maxShards  = 65_536
+	maxFailing = 256
+)
 
 // ShardOf returns the shard of a key, in a group with that many shards. It panics unless count is 1 to 65,536.
 func ShardOf(key string, count int) int {
@@ -27,8 +33,9 @@ func ShardOf(key string, count int) int {
 // Shards takes this member's share of the shards. An agent gives them to one [Shards.Run] at a time. The zero value is
 // ready for use, and safe for several goroutines.
 type Shards struct {
-	Agent string // the agent's URL
-	Max   int    // how many shards this process takes at most; 0 for no limit
+	Agent string     // the agent's URL
+	Max   int        // how many shards this process takes at most; 0 for no limit
+	Fake  *FakeAgent // takes the place of the agent in a test
 
 	running atomic.Pointer[holder]
 }
@@ -41,9 +48,15 @@ func (s *Shards) Run(ctx context.Context, work Work) error {
 	if work == nil {
 		return errors.New("work is required")
 	}
-	h, err := newHolder(s.Agent, "/v1/shards", work)
+	h, err := newHolder(s.Agent, "/v1/shards", work, s.Fake != nil)
 	if err != nil {
 		return err
+	}
+	h.keepsFailing = func(term *Term) {
+		slog.Error("groupmembership: offering a shard to other members, because its work keeps failing", "shard", term.Shard)
+	}
+	if s.Fake != nil {
+		return h.run(ctx, &s.running, func(context.Context) error { return s.Fake.connect(&s.Fake.shards, h) }, nil)
 	}
 	calls := &shardCalls{holder: h, capacity: cmp.Or(s.Max, maxShards), done: "0"}
 	return h.run(ctx, &s.running, calls.ask, calls.acknowledge)
@@ -67,11 +80,10 @@ func (s *Shards) TokenOf(key string) (token int64, owns bool) {
 }
 
 type shardsAnswer struct {
-	Version                int64 `json:",string"`
-	Count                  int
-	LeaseEndsBoottimeNanos int64
-	Clock                  string
-	Shards                 []struct {
+	leaseFields
+	Version int64 `json:",string"`
+	Count   int
+	Shards  []struct {
 		Shard int
 		Token int64
 	}
@@ -88,11 +100,15 @@ type shardCalls struct {
 
 func (c *shardCalls) ask(ctx context.Context) error {
 	for after := ""; ; {
-		version, err := c.request(ctx, after, longLimit)
+		version, precise, err := c.request(ctx, after, longLimit)
 		if err != nil {
 			return err
 		}
-		after = fmt.Sprint("&after=", version)
+		if precise || after == "" {
+			after = fmt.Sprint("&after=", version)
+		} else {
+			after = "" // a request that does not wait measures the agent's clock
+		}
 	}
 }
 
@@ -101,32 +117,50 @@ func (c *shardCalls) acknowledge(receipt string) {
 	c.done = receipt
 	c.mu.Unlock()
 	// if this fails, the next request of ask has the receipt too
-	_, _ = c.request(context.Background(), "", shortLimit)
+	_, _, _ = c.request(context.Background(), "", shortLimit)
 }
 
-func (c *shardCalls) request(ctx context.Context, after string, limit time.Duration) (version int64, err error) {
+func (c *shardCalls) request(ctx context.Context, after string, limit time.Duration) (version int64, precise bool, err error) {
 	h := c.holder
 	c.mu.Lock()
 	target := fmt.Sprintf("%s%s&capacity=%d&done=%s%s", h.target, h.started, c.capacity, c.done, after)
 	c.mu.Unlock()
-	err = request(ctx, h.agent, "POST", target, limit, func(one shardsAnswer) error {
-		version = one.Version
-		return c.take(one)
+	sentNanos := nowNanos()
+	err = request(ctx, h.agent, "POST", target+"&failing="+c.failing(), limit, func(one shardsAnswer) (err error) {
+		var next *answer
+		if next, precise, err = h.offset.convert(one.leaseFields, sentNanos); err == nil {
+			version = one.Version
+			c.take(one, next)
+		}
+		return err
 	})
-	return version, err
+	return version, precise, err
 }
 
-func (c *shardCalls) take(one shardsAnswer) error {
-	next := &answer{map[int]int64{}, one.LeaseEndsBoottimeNanos, one.Count, strconv.FormatInt(one.Version, 10)}
+// failing lists the shards whose work keeps failing.
+func (c *shardCalls) failing() string {
+	c.holder.mu.RLock()
+	defer c.holder.mu.RUnlock()
+	var shards []string
+	for shard, term := range c.holder.terms {
+		if term.failures.persist() {
+			shards = append(shards, strconv.Itoa(shard))
+		}
+	}
+	slices.Sort(shards)
+	return strings.Join(shards[:min(len(shards), maxFailing)], ",")
+}
+
+func (c *shardCalls) take(one shardsAnswer, next *answer) {
+	next.shardCount, next.receipt = one.Count, strconv.FormatInt(one.Version, 10)
 	for _, grant := range one.Shards {
 		next.tokens[grant.Shard] = grant.Token
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	// the answers to two requests may overtake each other
-	if cmp.Or(cmp.Compare(one.Version, c.version), cmp.Compare(next.endsNanos, c.holder.latest.Load().endsNanos)) <= 0 {
-		return nil
+	if cmp.Or(cmp.Compare(one.Version, c.version), cmp.Compare(next.endsNanos, c.holder.latest.Load().endsNanos)) > 0 {
+		c.version = one.Version
+		c.holder.take(next)
 	}
-	c.version = one.Version
-	return c.holder.take(next, one.Clock)
 }

@@ -14,7 +14,7 @@ type View struct {
 	Members   []Member `json:"members"`
 }
 
-// A Member is in a view. Give it no new work if it is drained, or not ready.
+// A Member is in a view. Give it no new work unless it [Member.Serves].
 type Member struct {
 	ID          string            `json:"memberId"`
 	Address     string            `json:"address"`
@@ -22,6 +22,14 @@ type Member struct {
 	Drained     bool              `json:"drained"`
 	Ready       bool              `json:"ready"`
 	Metadata    map[string]string `json:"metadata"`
+	Standby     bool              `json:"standby,omitempty"` // whether its command runs only while it leads
+}
+
+// Serves reports whether the member is ready, is not drained, and its pod is not being deleted. A standby serves until it
+// ends.
+func (m Member) Serves() bool {
+	_, terminating := m.Metadata["groupmembership.io/terminating"]
+	return m.Ready && !m.Drained && (m.Standby || !terminating)
 }
 
 // UnmarshalJSON sets Ready unless the JSON says otherwise, because the nodes omit usual values.

@@ -37,10 +37,18 @@ func main() {
 
 	var lease groupmembership.Lease
 	shards := groupmembership.Shards{Max: number(os.Args[3])}
+	var fake groupmembership.FakeAgent
+	if os.Args[4] == "fake" {
+		lease.Fake, shards.Fake = &fake, &fake
+	}
+	give, take := fake.GiveLead, fake.TakeLead
 	run := lease.Run
 	switch kind {
 	case "shards":
 		run = shards.Run
+		give, take = func() int64 { return fake.GiveShard(0) }, func() { fake.TakeShard(0) }
+	case "job":
+		lease.Job = "report"
 	case "token":
 		work = nil
 	}
@@ -66,6 +74,20 @@ func main() {
 			cancel()
 		case command == "view":
 			fmt.Println("=", view())
+		case command == "serving":
+			fmt.Println("=" + serving())
+		case command == "watch":
+			go groupmembership.Watch(ctx, "", "", func(view groupmembership.View) { fmt.Println("view", describe(view)) })
+		case command == "give":
+			fmt.Println("=", give())
+		case command == "take":
+			take()
+			fmt.Println("=", 0)
+		case command == "resign":
+			if err := lease.Resign(); err != nil {
+				log.Fatal(err)
+			}
+			sayToken(lease.Token())
 		case kind != "shards":
 			sayToken(lease.Token())
 		case command == "key":
@@ -99,6 +121,20 @@ func view() string {
 	if err != nil {
 		return "error: " + err.Error()
 	}
+	return describe(view)
+}
+
+func serving() (ids string) {
+	view, _ := groupmembership.ReadView(context.Background(), "")
+	for _, one := range view.Members {
+		if one.Serves() {
+			ids += " " + one.ID
+		}
+	}
+	return ids
+}
+
+func describe(view groupmembership.View) string {
 	bit := map[bool]int{true: 1}
 	text := fmt.Sprintf("%s/%s %d %s", view.Namespace, view.Group, view.Number, cmp.Or(view.Leader, "-"))
 	for _, one := range view.Members {

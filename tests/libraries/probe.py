@@ -5,7 +5,9 @@ import threading
 
 import groupmembership
 
-kind, manner, max_shards = sys.argv[1:4]
+kind, manner, max_shards, group = sys.argv[1:5]
+fake = groupmembership.FakeAgent()
+agent = fake if group == "fake" else None
 released = threading.Semaphore(0)
 printing = threading.Lock()
 
@@ -30,9 +32,11 @@ def work(term: groupmembership.Term) -> None:
 
 holder: groupmembership.Lease | groupmembership.Shards
 if kind == "shards":
-    holder = groupmembership.Shards(work, max_shards=int(max_shards))
+    holder = groupmembership.Shards(work, max_shards=int(max_shards), agent=agent)
 else:
-    holder = groupmembership.Lease(work if kind == "lead" else None)
+    holder = groupmembership.Lease(
+        None if kind == "token" else work, job="report" if kind == "job" else None, agent=agent
+    )
 
 
 def close() -> None:
@@ -45,9 +49,17 @@ def close() -> None:
 
 def view() -> str:
     try:
-        view = groupmembership.view()
+        return text(groupmembership.view())
     except groupmembership.AgentError as error:
         return f"error: {error}"
+
+
+def watch() -> None:
+    for view in groupmembership.watch():
+        say("view", text(view))
+
+
+def text(view: groupmembership.View) -> str:
     members = (
         f" {one.id},{one.address},{one.incarnation},{one.drained:d},{one.ready:d},{one.metadata.get('zone', '')}"
         for one in view.members
@@ -64,7 +76,19 @@ for line in sys.stdin.buffer:
         threading.Thread(target=close).start()
     elif command == "view":
         say("=", view())
+    elif command == "serving":
+        say("=", *(one.id for one in groupmembership.view().members if one.serves))
+    elif command == "watch":
+        threading.Thread(target=watch, daemon=True).start()
+    elif command == "give":
+        say("=", fake.give_shard(0) if kind == "shards" else fake.give_lead())
+    elif command == "take":
+        fake.take_shard(0)
+        fake.take_lead()
+        say("=", 0)
     elif isinstance(holder, groupmembership.Lease):
+        if command == "resign":
+            holder.resign()
         say("=", holder.token() or 0)
     elif command == "key":
         say("=", holder.token_of(argument) or 0)

@@ -1,9 +1,10 @@
-"""The lead, shards and the view of a group, through the member's agent."""
+"""The lead, shards and the views of a group, through the member's agent."""
 
 from ._agent import AgentError
-from ._holder import Term
+from ._fake import FakeAgent
 from ._lease import Lease
 from ._shards import Shards, shard_of
-from ._view import Member, View, view
+from ._term import Term
+from ._view import Member, View, view, watch
 
-__all__ = ["AgentError", "Lease", "Member", "Shards", "Term", "View", "shard_of", "view"]
+__all__ = ["AgentError", "FakeAgent", "Lease", "Member", "Shards", "Term", "View", "shard_of", "view", "watch"]

@@ -4,9 +4,11 @@ import http.client
 import json
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
-from typing import Any
+from typing import Any, NamedTuple
+
+from ._fork import connections
 
 # An agent sends something every 15 s, and may need 30 s to find a node that answers.
 LONG_LIMIT_SECONDS = 45.0
@@ -23,6 +25,27 @@ class AgentError(OSError):
     """The HTTP status of a refusal."""
 
 
+class NoJobsError(AgentError):
+    """The agent is too old to grant a job."""
+
+
+class Response(NamedTuple):
+    headers: http.client.HTTPMessage
+    events: Iterator[tuple[str, Any]]
+    """The type and the JSON of each event. An answer that is not a stream counts as one event."""
+
+
+def _events(response: http.client.HTTPResponse) -> Iterator[tuple[str, Any]]:
+    kind = ""
+    if response.getheader("Content-Type") != "text/event-stream":
+        yield kind, json.load(response)
+    for line in response:
+        if line.startswith(b"event:"):
+            kind = line[6:].decode().strip()
+        elif line.startswith(b"data:"):
+            yield kind, json.loads(line[5:])
+
+
 class Agent:
     def __init__(self, url: str | None) -> None:
         url = url or os.environ.get("GM_AGENT")
@@ -36,19 +59,20 @@ class Agent:
         self._host, self._port = match[1].strip("[]"), int(match[2] or 80)
 
     @contextmanager
-    def request(self, method: str, target: str, limit: float = LONG_LIMIT_SECONDS) -> Iterator[Iterator[Any]]:
-        """Gives the JSON of the answer, or of each event of a stream. An error in using it becomes an AgentError."""
+    def request(
+        self, method: str, target: str, limit: float = LONG_LIMIT_SECONDS, headers: Mapping[str, str] | None = None
+    ) -> Iterator[Response]:
+        """An error in using the response becomes an AgentError."""
         try:
             # unlike urllib, this ignores HTTP_PROXY: a proxy would ask its own machine
             with closing(http.client.HTTPConnection(self._host, self._port, timeout=limit)) as connection:
-                connection.request(method, target)
+                connection.connect()
+                connections.add(connection.sock)
+                connection.request(method, target, headers=headers or {})
                 with connection.getresponse() as response:
                     if response.status != 200:
                         raise self._refusal(response)
-                    if response.getheader("Content-Type") == "text/event-stream":
-                        yield (json.loads(line[5:]) for line in response if line.startswith(b"data:"))
-                    else:
-                        yield iter([json.load(response)])
+                    yield Response(response.headers, _events(response))
         except AgentError:
             raise
         except OSError as error:

@@ -1,5 +1,6 @@
-"""Times by CLOCK_BOOTTIME, which the agent uses too. It also counts the time of a suspension."""
+"""Times by CLOCK_BOOTTIME, which also counts the time of a suspension."""
 
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -9,12 +10,34 @@ _MAX_ANCESTORS = 64
 
 
 def now_ns() -> int:
+    if sys.platform != "linux":
+        return time.monotonic_ns()  # this is good only for a FakeAgent
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
 
 
-def is_shared(clock: str) -> bool:
-    """Whether times by the agent's clock of this name can be compared with now_ns()."""
-    return clock in ("boottime", "uptime")
+class ClockOffset:
+    """Converts the agent's times to this process's clock, which may count from another moment.
+
+    The agent wrote each answer after its request was sent, and before the answer was read. That bounds the offset. The
+    lowest offset that fits is used, so a lease ends early if in doubt, however late an answer is read.
+    """
+
+    def __init__(self) -> None:
+        self._offset_ns: int | None = None
+        self.is_precise = True
+        """False if a tenth of the last lease is in doubt."""
+
+    def lease_end_ns(self, sent_ns: int, ends_ns: int, remaining_ns: int) -> int:
+        if remaining_ns <= 0:
+            self.is_precise = True
+            return 0
+        written_ns = ends_ns - remaining_ns
+        lowest, highest = sent_ns - written_ns, now_ns() - written_ns
+        if self._offset_ns is not None:
+            lowest = max(lowest, min(self._offset_ns, highest))
+        self._offset_ns = lowest
+        self.is_precise = highest - lowest < remaining_ns // 10
+        return ends_ns + lowest
 
 
 def container_start_ns() -> int | None:

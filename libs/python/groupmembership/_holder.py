@@ -1,76 +1,31 @@
 """Runs a function for each grant of the agent, and tells the agent when it has stopped."""
 
+import asyncio
 import inspect
 import logging
+import os
 import sys
 import threading
 import uuid
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TypeVar
+from typing import Any, TypeVar
 
-from ._agent import LIMIT_SECONDS, Agent, AgentError
-from ._clock import container_start_ns, is_shared, now_ns
+from ._agent import LIMIT_SECONDS, Agent, AgentError, NoJobsError
+from ._clock import ClockOffset, container_start_ns, now_ns
+from ._fake import FakeAgent
+from ._fork import is_inherited
+from ._term import Term
+from ._work import Work, call, running_loop
 
 log = logging.getLogger("groupmembership")
 
 # A wait does not count the time of a suspension, so a holder of terms reads the clock this often.
 _LOOK_SECONDS = 0.05
 _RETRY_SECONDS = 0.5
-_RESTART_SECONDS = 1.0
-
-
-class Term:
-    """The time in which this process leads, or owns one shard. Once it has ended, it is never valid again."""
-
-    def __init__(self, token: int, shard: int, shard_count: int, ends_ns: int) -> None:
-        self.token = token
-        """The fencing token. Send it with each write."""
-        self.shard = shard
-        """0 for the lead."""
-        self.shard_count = shard_count
-        """How many shards the group has; 0 for the lead."""
-        self._ends_ns = ends_ns
-        self._over = threading.Event()
-        self._thread: threading.Thread | None = None
-        self._stopped = False
-        self._failed = False
-
-    def valid(self) -> bool:
-        """Whether the work may go on now. Ask before each piece of work; it does no I/O."""
-        if now_ns() >= self._ends_ns:
-            self._over.set()
-        return not self._over.is_set()
-
-    def sleep(self, seconds: float | None = None) -> bool:
-        """Waits for that long, but only until the term ends. Returns valid()."""
-        self._over.wait(seconds)
-        return self.valid()
-
-
-Work = Callable[[Term], object]
-_NOT_ASYNC = "work must not be async: pass lambda term: asyncio.run(work(term))"
-_NO_GENERATOR = "work must not be a generator: nothing would iterate over it"
-
-
-def check_work(work: object) -> None:
-    if not callable(work):
-        raise TypeError(f"work must be a function that takes a Term, not {work!r}")
-    if inspect.iscoroutinefunction(work):
-        raise TypeError(_NOT_ASYNC)
-    if inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
-        raise TypeError(_NO_GENERATOR)
-
-
-def _call(work: Work, term: Term) -> None:
-    # a wrapper hides the kind of a function from check_work
-    result = work(term)
-    if inspect.iscoroutine(result):
-        raise TypeError(_NOT_ASYNC)
-    if inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise TypeError(_NO_GENERATOR)
+_FOREVER_NS = 2**63
 
 
 @dataclass(frozen=True)
@@ -82,6 +37,7 @@ class Answer:
     shard_count: int = 0
     receipt: str = ""
     """What to send once all work that the answer lacks has stopped."""
+    grace_ns: int = 0
 
 
 _Self = TypeVar("_Self", bound="Holder")
@@ -90,25 +46,34 @@ _Self = TypeVar("_Self", bound="Holder")
 class Holder(ABC):
     """One thread follows the agent. Another one starts and ends the terms, so that a silent agent can't extend them."""
 
-    def __init__(self, path: str, work: Work | None, agent: str | None) -> None:
-        if sys.platform != "linux":
-            raise OSError("a lease needs Linux, whose boot clock this process shares with its agent")
-        self._agent = Agent(agent)
+    def __init__(self, path: str, work: Work | None, agent: str | FakeAgent | None) -> None:
+        self._fake = agent if isinstance(agent, FakeAgent) else None
+        if not isinstance(agent, FakeAgent):
+            if sys.platform != "linux":
+                raise OSError("a lease needs Linux, whose boot clock counts a suspension. Tests can use a FakeAgent")
+            self._agent = Agent(agent)
         self._target = f"{path}?reader={uuid.uuid4()}"
         started = container_start_ns()
         # so that a restarted container never gets the token of its previous run
         self._started = f"&started={started}" if started else ""
         self._work = work
+        self._loop = running_loop()
+        self._pid = os.getpid()
+        self._clock = ClockOffset()
+        self._resigned = 0
         self._answer = Answer({})
         self._terms: dict[int, Term] = {}
         self._done = ""
-        self._failing = False
+        self._logged_level = logging.DEBUG
         self._closed = False
         self._news = threading.Event()
         self._left = threading.Event()
         self._supervisor = threading.Thread(target=self._supervise, name="groupmembership terms", daemon=True)
         self._supervisor.start()
-        threading.Thread(target=self._follow, name="groupmembership answers", daemon=True).start()
+        if self._fake:
+            self._fake._connect(self, takes_shards=path == "/v1/shards")
+        else:
+            threading.Thread(target=self._follow, name="groupmembership answers", daemon=True).start()
 
     def wait(self) -> None:
         """Blocks until another thread calls close(). Closes if it is interrupted, as by Ctrl-C."""
@@ -120,18 +85,33 @@ class Holder(ABC):
     def close(self) -> None:
         """Ends all terms, waits for their functions, and tells the agent. The member stays in its group.
 
-        Raises TimeoutError if a function has not returned 2 s after the end of its lease.
+        Raises TimeoutError if a function has not returned 2 s after the end of its lease, or of the grace time.
         """
+        if self._pid != os.getpid():
+            return
         self._closed = True
         self._news.set()
         terms = self._terms.copy().values()
         for term in terms:
-            term._over.set()
+            term._end()
         if any(term._thread is threading.current_thread() for term in terms):
             return  # a function can't wait for its own end
-        left_ns = max([0, *(term._ends_ns - now_ns() for term in terms)])
+        if inspect.iscoroutinefunction(self._work) and running_loop() is self._loop:
+            raise TypeError("close() would block the event loop that runs the work: use `async with`, or aclose()")
+        left_ns = max([self._answer.grace_ns, *(self._promised_ns(term) for term in terms)])
         if not self._left.wait(left_ns / 1e9 + LIMIT_SECONDS) and self._terms:
+            self._left.set()
             raise TimeoutError("the lease has ended, but the work has not stopped")
+
+    async def aclose(self) -> None:
+        """Like close(), but the event loop goes on meanwhile."""
+        await asyncio.to_thread(self.close)
+
+    async def __aenter__(self: _Self) -> _Self:
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.aclose()
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -146,30 +126,57 @@ class Holder(ABC):
     @abstractmethod
     def _acknowledge(self, receipt: str) -> None: ...
 
+    @abstractmethod
+    def _keeps_failing(self, term: Term) -> None: ...
+
     def _valid_term(self, shard: int) -> Term | None:
-        term = self._terms.get(shard)
+        term = None if is_inherited(self._pid) else self._terms.get(shard)
         return term if term and term.valid() and not self._closed else None
 
-    def _take(self, answer: Answer, clock: str) -> None:
-        if not is_shared(clock):
-            raise AgentError(f"the agent's clock is {clock}, which this process can't read")
+    def _answer_of(self, one: Any, sent_ns: int, tokens: Mapping[int, int], receipt: str) -> Answer:
+        if one["clock"] not in ("boottime", "uptime"):
+            raise AgentError(f"the agent's clock is {one['clock']}, which may stop during a suspension")
+        remaining_ns = int(one["leaseRemainingMillis"] or 0) * 1_000_000
+        ends_ns = self._clock.lease_end_ns(sent_ns, int(one["leaseEndsBoottimeNanos"] or 0), remaining_ns)
+        return Answer(
+            tokens, ends_ns, int(one.get("count", 0)), receipt, int(one.get("stopGraceMillis", 0)) * 1_000_000
+        )
+
+    def _take(self, answer: Answer) -> None:
         self._answer = answer
-        self._failing = False
+        self._logged_level = logging.DEBUG
         self._news.set()
 
+    def _grant(self, tokens: Mapping[int, int], shard_count: int) -> None:
+        """Takes what a FakeAgent gives."""
+        self._take(Answer(tokens, _FOREVER_NS, shard_count))
+
+    def _has_settled(self) -> bool:
+        return self._closed or self._answer.tokens == {shard: term.token for shard, term in self._terms.copy().items()}
+
+    def _is_following(self) -> bool:
+        # under gevent, the threads survive a fork
+        return not self._left.is_set() and self._pid == os.getpid()
+
     def _follow(self) -> None:
-        while not self._left.is_set():
+        while self._is_following():
+            self._clock = ClockOffset()  # a new connection may reach another agent
             try:
                 self._ask()
             except AgentError as error:
-                log.log(logging.DEBUG if self._failing or self._closed else logging.WARNING, "%s; trying again", error)
-                self._failing = True
+                level = logging.ERROR if isinstance(error, NoJobsError) else logging.WARNING
+                log.log(
+                    logging.DEBUG if self._closed or level == self._logged_level else level, "%s; trying again", error
+                )
+                self._logged_level = level
             self._left.wait(_RETRY_SECONDS)
 
     def _supervise(self) -> None:
         while not self._closed or self._terms:
             self._news.wait(_LOOK_SECONDS if self._terms else None)
             self._news.clear()
+            if self._pid != os.getpid():
+                return
             answer = self._answer
             wanted = answer.tokens if now_ns() < answer.ends_ns and not self._closed else {}
             stopping = self._end_all_but(wanted, answer.ends_ns)
@@ -178,7 +185,8 @@ class Holder(ABC):
                 with suppress(AgentError):  # the promise then runs out
                     self._acknowledge(answer.receipt)
             for shard in sorted(wanted.keys() - self._terms.keys()):
-                self._start(Term(wanted[shard], shard, answer.shard_count, answer.ends_ns))
+                if wanted[shard] != self._resigned:
+                    self._start(Term(wanted[shard], shard, answer.shard_count, answer.ends_ns))
         self._leave()
         self._left.set()
 
@@ -189,18 +197,22 @@ class Holder(ABC):
             if wanted.get(shard) == term.token and term.valid():
                 term._ends_ns = ends_ns
                 continue
-            term._over.set()
+            term._end()
             if self._has_stopped(term):
                 del self._terms[shard]
             else:
                 stopping = True
         return stopping
 
+    def _promised_ns(self, term: Term) -> int:
+        """How long the next member waits for this term, unless it is acknowledged."""
+        return 0 if self._fake else term._ends_ns - now_ns()
+
     def _has_stopped(self, term: Term) -> bool:
-        ran_out = now_ns() >= term._ends_ns
+        ran_out = self._promised_ns(term) <= 0
         if self._work is None:
             return ran_out or self._closed
-        return term._stopped and (ran_out or not term._failed)
+        return term._stopped and (ran_out or not term._stop_failed)
 
     def _start(self, term: Term) -> None:
         self._terms[term.shard] = term
@@ -215,14 +227,22 @@ class Holder(ABC):
     def _run(self, work: Work, term: Term) -> None:
         while term.valid():
             try:
-                _call(work, term)
+                call(work, term, self._loop)
+                term._failures.reset()
             except BaseException:  # even sys.exit() ends only this thread, and the term would be left without work
                 log.exception("the work with token %d has failed", term.token)
-                term._failed = not term.valid()
-            term.sleep(_RESTART_SECONDS)
+                term._stop_failed = not term.valid()
+                if not term._stop_failed and term._failures.add():
+                    self._keeps_failing(term)
+            term.sleep(term._failures.pause())
         term._stopped = True
         self._news.set()
 
     def _leave(self) -> None:
-        with suppress(AgentError), self._agent.request("DELETE", self._target, LIMIT_SECONDS):
-            pass
+        with suppress(AgentError):
+            self._send("DELETE", "")
+
+    def _send(self, method: str, query: str) -> None:
+        if not self._fake:
+            with self._agent.request(method, f"{self._target}&{query}", LIMIT_SECONDS):
+                pass

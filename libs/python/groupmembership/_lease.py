@@ -1,5 +1,15 @@
-from ._agent import LIMIT_SECONDS, AgentError
-from ._holder import Answer, Holder, Work, check_work
+import atexit
+import re
+from contextlib import suppress
+from typing import Any
+
+from ._agent import AgentError, NoJobsError
+from ._clock import now_ns
+from ._failures import Failures
+from ._fake import FakeAgent
+from ._holder import Holder, log
+from ._term import Term
+from ._work import Work, check_work
 
 _TOO_MANY_STREAMS = 429
 
@@ -9,41 +19,94 @@ class Lease(Holder):
 
     While this process leads, `work(term)` runs on a thread of its own. It must return once the term has ended, and
     nothing acts with its token any more: the next member then leads at once. If it ends earlier, it is called again
-    after a second. If it raises an exception after the term has ended, the next member waits for the end of the lease.
-    So it does without `work`.
+    after a pause, and after three exceptions in a row the member resigns. If it raises an exception after the term has
+    ended, the next member waits for the end of the lease. So it does without `work`.
+
+    An async function runs on the event loop that has created this object, and is cancelled when the term ends. Use
+    `async with` for it.
+
+    Of all processes of a member that name the same `job`, only one leads at a time. Without a job, all of them do.
 
     `agent` is the agent's URL. The default is GM_AGENT, or else http://127.0.0.1:7117.
     """
 
-    def __init__(self, work: Work | None = None, *, agent: str | None = None) -> None:
+    def __init__(
+        self, work: Work | None = None, *, job: str | None = None, agent: str | FakeAgent | None = None
+    ) -> None:
         if work is not None:
             check_work(work)
+        if job is not None and not (isinstance(job, str) and re.fullmatch(r"[A-Za-z0-9._-]{1,64}", job)):
+            raise ValueError(f"job must be 1 to 64 letters, digits, dots, hyphens or underscores, not {job!r}")
+        self._job = job
+        # the count outlasts a term, so the lead moves less and less often if the work fails everywhere
+        self._failures = Failures()
         super().__init__("/v1/self", work, agent)
+        if job and work and not self._fake:
+            atexit.register(self.close)  # so that another worker of the server takes over at once
 
     def token(self) -> int | None:
         """The fencing token if this process leads now, otherwise None. It does no I/O."""
         term = self._valid_term(0)
         return term.token if term else None
 
-    def _ask(self) -> None:
+    def resign(self) -> None:
+        """Ends the term if this process leads. The next member leads once the work has stopped.
+
+        The member goes to the back of the line. Raises AgentError if the agent does not confirm it.
+        """
+        if term := self._valid_term(0):
+            self._send("POST", f"resign={term.token}")
+            if self._fake:
+                self._fake._resign()
+            self._resigned = term.token
+            term._end()
+
+    def close(self) -> None:
+        atexit.unregister(self.close)
+        super().close()
+
+    def _start(self, term: Term) -> None:
+        term._failures = self._failures
+        super()._start(term)
+
+    def _keeps_failing(self, term: Term) -> None:
+        log.error("resigning the lead with token %d, because the work keeps failing", term.token)
+        with suppress(AgentError):  # older agents and nodes refuse the report
+            self._send("POST", f"failed={term.token}")
         try:
-            self._read(f"{self._target}&watch=true{self._started}")
+            self.resign()
+        except AgentError as error:
+            log.error("can't resign: %s", error)
+
+    def _ask(self) -> None:
+        target = self._target + self._started + (f"&job={self._job}" if self._job else "")
+        target += "&grace=true" if self._work else ""
+        try:
+            while self._read(f"{target}&watch=true"):
+                pass
         except AgentError as error:
             if error.status != _TOO_MANY_STREAMS:
                 raise
-            self._read(f"/v1/self?watch=false{self._started}")
+            self._read(f"{target}&watch=false")
 
-    def _read(self, target: str) -> None:
-        with self._agent.request("GET", target) as answers:
-            for one in answers:
+    def _read(self, target: str) -> bool:
+        """Returns whether to ask again at once, in order to measure the agent's clock."""
+        sent_ns = now_ns()
+        with self._agent.request("GET", target) as response:
+            for number, (_, one) in enumerate(response.events):
                 if self._left.is_set():
                     self._leave()  # the agent has got this request only after the one to close
-                    return
-                # "incarnation" is the token's name in older agents
-                tokens = {0: int(one.get("token") or one["incarnation"])} if one["leader"] else {}
-                ends_ns = int(one["leaseEndsBoottimeNanos"] or 0)
-                self._take(Answer(tokens, ends_ns, receipt=one.get("acknowledge") or ""), one["clock"])
+                    break
+                self._take(self._answer_of(one, sent_ns, self._tokens(one), one.get("acknowledge") or ""))
+                if number > 0 and not self._clock.is_precise:
+                    return True
+        return False
+
+    def _tokens(self, one: Any) -> dict[int, int]:
+        if one.get("job") != self._job:
+            raise NoJobsError(f"the job {self._job} can't run: upgrade the agent to 0.4.0 or newer")
+        # "incarnation" is the token's name in older agents
+        return {0: int(one.get("token") or one["incarnation"])} if one["leader"] else {}
 
     def _acknowledge(self, receipt: str) -> None:
-        with self._agent.request("POST", f"{self._target}&acknowledge={receipt}", LIMIT_SECONDS):
-            pass
+        self._send("POST", f"acknowledge={receipt}")

@@ -2,9 +2,14 @@ import hashlib
 import threading
 
 from ._agent import LIMIT_SECONDS, LONG_LIMIT_SECONDS
-from ._holder import Answer, Holder, Work, check_work
+from ._clock import now_ns
+from ._fake import FakeAgent
+from ._holder import Holder, log
+from ._term import Term
+from ._work import Work, check_work
 
 _MAX_SHARDS = 65_536
+_MAX_FAILING = 256
 
 
 def shard_of(key: str, count: int) -> int:
@@ -21,7 +26,7 @@ class Shards(Holder):
     most `max_shards`. An agent gives its shards to one instance of this class at a time.
     """
 
-    def __init__(self, work: Work, *, max_shards: int = _MAX_SHARDS, agent: str | None = None) -> None:
+    def __init__(self, work: Work, *, max_shards: int = _MAX_SHARDS, agent: str | FakeAgent | None = None) -> None:
         check_work(work)
         if not isinstance(max_shards, int) or not 1 <= max_shards <= _MAX_SHARDS:
             raise ValueError(f"max_shards must be 1 to {_MAX_SHARDS}, not {max_shards!r}")
@@ -41,23 +46,31 @@ class Shards(Holder):
         term = self._valid_term(shard_of(key, count)) if count else None
         return term.token if term and term.shard_count == count else None
 
+    def _keeps_failing(self, term: Term) -> None:
+        log.error("offering shard %d to other members, because its work keeps failing", term.shard)
+
     def _ask(self) -> None:
         after = ""
-        while not self._left.is_set():
-            after = f"&after={self._request(after, LONG_LIMIT_SECONDS)}"
+        while self._is_following():
+            version = self._request(after, LONG_LIMIT_SECONDS)
+            # a request that does not wait measures the agent's clock
+            after = f"&after={version}" if self._clock.is_precise or not after else ""
 
     def _acknowledge(self, receipt: str) -> None:
         self._request("", LIMIT_SECONDS)
 
     def _request(self, after: str, limit: float) -> int:
         target = f"{self._target}{self._started}&capacity={self._max_shards:d}&done={self._done or 0}{after}"
-        with self._agent.request("POST", target, limit) as answers:
-            one = next(answers)
-            version, ends_ns = int(one["version"]), int(one["leaseEndsBoottimeNanos"])
+        failing = [str(shard) for shard, term in self._terms.copy().items() if term._failures.persist()]
+        sent_ns = now_ns()
+        with self._agent.request("POST", f"{target}&failing={','.join(failing[:_MAX_FAILING])}", limit) as response:
+            _, one = next(response.events)
+            version = int(one["version"])
             tokens = {int(grant["shard"]): int(grant["token"]) for grant in one["shards"]}
             with self._lock:
+                answer = self._answer_of(one, sent_ns, tokens, str(version))
                 # the answers to two requests may overtake each other
-                if (version, ends_ns) > self._newest:
-                    self._take(Answer(tokens, ends_ns, int(one["count"]), str(version)), one["clock"])
-                    self._newest = (version, ends_ns)
+                if (version, answer.ends_ns) > self._newest:
+                    self._take(answer)
+                    self._newest = (version, answer.ends_ns)
         return version

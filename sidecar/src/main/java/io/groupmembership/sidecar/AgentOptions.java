@@ -101,6 +101,11 @@ record AgentOptions(
     }
 
     @Override
+    public boolean hasAddress() {
+        return address.isPresent();
+    }
+
+    @Override
     public boolean hasCommand() {
         return !command.isEmpty();
     }

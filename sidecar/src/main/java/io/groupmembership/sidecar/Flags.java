@@ -92,7 +92,8 @@ final class Flags {
                                         others only after it has ended (default: all)
           --stop-time DURATION          between the signal and SIGKILL (default: 2s)   GM_STOP_TIME
           --stop-grace DURATION         a longer time for planned stops, such as a     GM_STOP_GRACE
-                                        drain, while the lease is renewed
+                                        drain, while the lease is renewed. With --listen,
+                                        the work of the libraries gets it too
           --stop-command COMMAND        a shell command that runs after each stop, to
                                         end work elsewhere, such as a container
 

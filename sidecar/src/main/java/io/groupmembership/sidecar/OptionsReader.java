@@ -190,9 +190,9 @@ final class OptionsReader {
                 heartbeatAddress,
                 heartbeatListen(mode.get()),
                 Collections.unmodifiableMap(metadata),
-                isSet("--no-listen") ? Optional.empty() : hostPort("--listen"),
+                isSet("--no-listen") ? Optional.empty() : localApi(),
                 passesThrough(),
-                hostPort("--probe-listen"),
+                listenAddress("--probe-listen"),
                 onFence(mode.get()),
                 waitsWhenReplaced(),
                 keep(mode.get()),
@@ -269,7 +269,7 @@ final class OptionsReader {
 
     private boolean passesThrough() throws UsageException {
         boolean wanted = isSet("--pass-through") && !isSet("--no-listen");
-        if (wanted && hostPort("--listen").filter(HostPort::isLoopback).isEmpty()) {
+        if (wanted && localApi().filter(HostPort::isLoopback).isEmpty()) {
             throw new UsageException(
                     "--pass-through: requires --listen with a loopback address, because callers get this agent's rights");
         }
@@ -386,12 +386,25 @@ final class OptionsReader {
 
     private Optional<HostPort> heartbeatListen(HeartbeatMode mode) throws UsageException {
         String flag = "--heartbeat-listen";
+        if (value(flag) != null && mode != HeartbeatMode.UDP) {
+            throw new UsageException(flag + ": requires --heartbeat udp, because otherwise the application listens");
+        }
+        return listenAddress(flag);
+    }
+
+    private Optional<HostPort> localApi() throws UsageException {
+        if (wildcard(valueOr("--listen", "")).isPresent()) {
+            throw new UsageException("--listen: must be one address, such as 127.0.0.1:7117, because whoever reaches it"
+                    + " can lead as this member, or drain it. For balancers, use --probe-listen");
+        }
+        return hostPort("--listen");
+    }
+
+    /** Its host may be a wildcard. */
+    private Optional<HostPort> listenAddress(String flag) throws UsageException {
         String text = place(flag);
         if (text == null) {
             return Optional.empty();
-        }
-        if (mode != HeartbeatMode.UDP) {
-            throw new UsageException(flag + ": requires --heartbeat udp, because otherwise the application listens");
         }
         Optional<String> wildcard = wildcard(text);
         if (wildcard.isEmpty()) {

@@ -41,8 +41,10 @@ record SupervisionOptions(OptionsReader given) {
                         "--stop-time",
                         "--stop-signal",
                         "--stop-target",
-                        "--stop-grace",
                         "--stop-command");
+                if (given.value("--listen") == null) {
+                    refuseWithout("--while-leader, --per-shard or --listen", "--stop-grace");
+                }
             }
             return Optional.empty();
         }

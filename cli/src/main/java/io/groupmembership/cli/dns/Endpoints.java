@@ -31,11 +31,14 @@ record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
         Map<String, Endpoint> byLabel = new LinkedHashMap<>();
         Optional<Endpoint> leader = Optional.empty();
         for (Member member : view.members()) {
-            if (member.serves()) {
+            boolean leads = member.memberId().equals(view.leader()) && member.servesIfLeader();
+            if (member.serves() || leads) {
                 HostPort place = HostPort.parse(member.address());
                 Endpoint endpoint = new Endpoint(label(member.memberId()), place, literal(place.host()));
-                byLabel.put(endpoint.label(), endpoint);
-                leader = member.memberId().equals(view.leader()) ? Optional.of(endpoint) : leader;
+                if (member.serves()) {
+                    byLabel.put(endpoint.label(), endpoint);
+                }
+                leader = leads ? Optional.of(endpoint) : leader;
             }
         }
         return new Endpoints(byLabel, leader);

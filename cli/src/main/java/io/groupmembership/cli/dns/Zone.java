@@ -118,7 +118,9 @@ final class Zone {
             case "members" -> all.byLabel().values();
             case "leader" -> all.leader().stream().toList();
             default ->
-                Optional.ofNullable(all.byLabel().get(labels.getFirst())).stream()
+                Optional.ofNullable(all.byLabel().get(labels.getFirst()))
+                        .or(() -> all.leader().filter(one -> one.label().equals(labels.getFirst())))
+                        .stream()
                         .toList();
         };
     }

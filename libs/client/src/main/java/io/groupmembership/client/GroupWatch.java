@@ -51,6 +51,7 @@ public final class GroupWatch implements AutoCloseable {
     private final List<ViewListener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable View view;
     private long received;
+    private long nextReportNanos = System.nanoTime();
 
     private GroupWatch(Servers servers, String path, String name) {
         this.problem = new StreamProblem(LOG, name, servers);
@@ -136,6 +137,30 @@ public final class GroupWatch implements AutoCloseable {
         }
         if (now != null) {
             added.accept(number, now);
+        }
+    }
+
+    /**
+     * The members of a view that should get requests, for service discovery. If one of them gave no address, an error is
+     * logged, at most once a minute.
+     */
+    public List<Member> serving(View ofGroup) {
+        List<Member> members = ofGroup.members().stream().filter(Member::serves).toList();
+        members.stream()
+                .filter(member -> Boolean.FALSE.equals(member.hasAddress()))
+                .findFirst()
+                .ifPresent(member -> reportMissingAddress(ofGroup.group(), member));
+        return members;
+    }
+
+    private synchronized void reportMissingAddress(String group, Member member) {
+        if (System.nanoTime() - nextReportNanos >= 0) {
+            nextReportNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the member " + member.memberId() + " of " + group
+                            + " gave no address, so requests go to its agent at " + member.address()
+                            + ". Give its application a fixed port, and name that with gm join --address, or as the pod's containerPort");
         }
     }
 

@@ -127,6 +127,16 @@ public final class MembershipClient {
         return Lease.of(requiredAgent(), listener);
     }
 
+    /** Runs the work whenever this process leads. Requires an agent, like {@link #lease()}. */
+    public Lease whileLeader(Lease.Work work) {
+        return Lease.whileLeader(requiredAgent(), work);
+    }
+
+    /** The same, but of all processes of the member that name this job, only one leads at a time. */
+    public Lease whileLeader(String job, Lease.Work work) {
+        return Lease.whileLeader(requiredAgent(), job, work);
+    }
+
     /** Takes this member's share of its group's shards. Requires an agent, like {@link #lease()}. */
     public Shards shards(Shards.Handler handler) {
         return Shards.of(requiredAgent(), handler);

@@ -245,6 +245,11 @@ public final class MemberSpec {
         return instance().map(AgentInstance::machineOf).orElse(Machine.UNKNOWN);
     }
 
+    /** An agent that is given no address announces the one at which it answers heartbeats. */
+    public boolean hasAddress() {
+        return !hasAgent() || mode() != HeartbeatMode.UDP || !address().equals(heartbeatAddress());
+    }
+
     public boolean hasAgent() {
         return (packed[1] & HAS_INSTANCE) != 0;
     }

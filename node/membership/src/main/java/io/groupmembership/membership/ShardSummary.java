@@ -77,8 +77,10 @@ public record ShardSummary(
                 .map(taker -> {
                     ShardFailure first = listed.apply(taker).getFirst();
                     return (shards == 1 ? "1 shard " + ofOne + ": " : shards + " shards " + ofSeveral + ", such as ")
-                            + "shard " + first.shard() + " on " + taker.member.memberId() + " with exit code "
-                            + first.exitCode();
+                            + "shard " + first.shard() + " on " + taker.member.memberId()
+                            + (first.exitCode() == ShardFailure.NO_EXIT_CODE
+                                    ? ""
+                                    : " with exit code " + first.exitCode());
                 });
     }
 

@@ -31,6 +31,7 @@ public final class OutageRule {
     public static boolean onlyGivesUp(AmendRequest change) {
         return change.metadata() == null
                 && change.keep() == null
+                && change.failedToken() == null
                 && !Boolean.FALSE.equals(change.drained())
                 && !Boolean.TRUE.equals(change.ready())
                 && (change.lead() == null || (!change.lead() && change.token() != null));

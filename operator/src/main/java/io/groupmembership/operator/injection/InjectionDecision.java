@@ -156,6 +156,7 @@ public sealed interface InjectionDecision {
                 options.applicationPort(),
                 options.metadata(),
                 options.passesThrough(),
+                options.stopGrace(),
                 options.whileLeader(),
                 annotations,
                 Stream.concat(

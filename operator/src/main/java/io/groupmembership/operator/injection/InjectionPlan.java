@@ -48,6 +48,7 @@ public record InjectionPlan(
         int applicationPort,
         String metadata,
         boolean passesThrough,
+        Optional<String> stopGrace,
         Optional<WhileLeader> whileLeader,
         Map<String, String> annotations,
         List<String> warnings) {

@@ -38,6 +38,7 @@ record MemberOptions(
         int applicationPort,
         String metadata,
         boolean passesThrough,
+        Optional<String> stopGrace,
         Optional<WhileLeader> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
     private static final List<String> KNOWN = Stream.concat(
@@ -55,7 +56,8 @@ record MemberOptions(
                             MemberPod.PRIORITY_ANNOTATION,
                             MemberPod.READINESS_ANNOTATION,
                             MemberPod.RUN_ANNOTATION,
-                            MemberPod.STARTUP_ANNOTATION))
+                            MemberPod.STARTUP_ANNOTATION,
+                            StopAnnotations.GRACE))
             .sorted()
             .toList();
 
@@ -79,6 +81,7 @@ record MemberOptions(
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
+                StopAnnotations.grace(pod),
                 WhileLeader.read(pod, hasCurrentSidecar));
     }
 

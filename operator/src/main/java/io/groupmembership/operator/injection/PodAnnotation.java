@@ -73,7 +73,10 @@ record PodAnnotation(String name, String value, String meaning) {
             new PodAnnotation(
                     "stop-signal", "a signal's name", "Asks the command [to end](../stopping.md). Default: `TERM`."),
             new PodAnnotation("stop-target", "`all` or `first`", "Which processes get that signal. Default: `all`."),
-            new PodAnnotation("stop-grace", "a duration", "A longer stop time for planned stops, such as a drain."),
+            new PodAnnotation(
+                    "stop-grace",
+                    "a duration",
+                    "A longer stop time for planned stops, such as a drain. It also works without `run`, for [the libraries](../elect-a-leader.md#long-jobs)."),
             new PodAnnotation(
                     "check",
                     "an `http://`, `https://` or `tcp://` URL",

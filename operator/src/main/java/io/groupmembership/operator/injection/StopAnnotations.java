@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class StopAnnotations {
     private static final String SIGNAL = ApiGroup.NAME + "/stop-signal";
     private static final String TARGET = ApiGroup.NAME + "/stop-target";
-    private static final String GRACE = ApiGroup.NAME + "/stop-grace";
+    static final String GRACE = ApiGroup.NAME + "/stop-grace";
 
-    static final List<String> KEYS = List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET, GRACE);
+    static final List<String> KEYS = List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET);
 
     static final String GRACE_VARIABLE = "GM_STOP_GRACE";
 
@@ -35,6 +35,11 @@ final class StopAnnotations {
         return seconds <= 0
                 ? Optional.empty()
                 : Optional.of(Math.min(seconds, Duration.ofDays(1).toSeconds()) + "s");
+    }
+
+    /** The grace time also applies to the libraries, in a pod without a launcher. */
+    static Optional<String> grace(Pod pod) throws RefusedException {
+        return DurationAnnotation.read(MemberPod.annotations(pod), GRACE).map(DurationAnnotation::text);
     }
 
     /** The sidecar's variables, except the stop time. */
@@ -51,8 +56,7 @@ final class StopAnnotations {
         }
         MemberOptions.checkWord(annotations, TARGET, List.of("all", "first"));
         Optional.ofNullable(annotations.get(TARGET)).ifPresent(target -> settings.put("GM_STOP_TARGET", target));
-        DurationAnnotation.read(annotations, GRACE)
-                .ifPresent(time -> settings.put(GRACE_VARIABLE, DurationAnnotation.text(time)));
+        grace(pod).ifPresent(time -> settings.put(GRACE_VARIABLE, time));
         if (Stream.concat(
                         Stream.of(MemberPod.spec(pod).getResources()),
                         MemberPod.members(pod).stream().map(Container::getResources))

@@ -24,6 +24,7 @@ public final class OwnStateJson {
         boolean outlasts = false;
         boolean revoked = false;
         boolean idle = false;
+        boolean terminating = false;
         Boolean wasDrained = null;
         ShardList shards = null;
         try (JsonParser json = ClusterJson.parser(data)) {
@@ -42,6 +43,7 @@ public final class OwnStateJson {
                     case "outlasts" -> outlasts = json.getBooleanValue();
                     case "revoked" -> revoked = json.getBooleanValue();
                     case "idle" -> idle = json.getBooleanValue();
+                    case "terminating" -> terminating = json.getBooleanValue();
                     case "wasDrained" -> wasDrained = json.getBooleanValue();
                     case "shards" -> shards = ShardJson.list(json);
                     default -> json.skipChildren();
@@ -63,6 +65,7 @@ public final class OwnStateJson {
                 revoked,
                 wasDrained,
                 shards,
-                idle);
+                idle,
+                terminating);
     }
 }

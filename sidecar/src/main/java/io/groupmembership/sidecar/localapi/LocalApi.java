@@ -106,6 +106,8 @@ public final class LocalApi implements Closeable {
             self.acknowledge(request.query(), answer);
         } else if (SelfApi.isResignation(request.query())) {
             self.resign(request.query(), answer);
+        } else if (new SelfQuery(request.query()).has("failed")) {
+            reportFailure(new SelfQuery(request.query()), answer);
         } else {
             drain(request, answer);
         }
@@ -118,21 +120,35 @@ public final class LocalApi implements Closeable {
             answer.refuse(400, "invalid", "drained is required: /v1/self?drained=true, or false");
             return;
         }
-        long incarnation = board.now().incarnation();
-        if (incarnation == 0) {
-            answer.with("Retry-After", "1").refuse(503, "no-member", "the member is joining");
-            return;
-        }
         String value = drained.group(1);
-        NodeRequest amend =
-                new NodeRequest("POST", path.membership(incarnation), List.of(), "{\"drained\":" + value + "}");
-        forward(amend, answer, call -> {
+        amend("{\"drained\":" + value + "}", answer, call -> {
             // the stream may be slower than the answer, after which the application must not be told that it leads
             if (call.status() == 200 && value.equals("true")) {
                 board.tell(AgentState::stepDown);
             }
             answer.pass(call, "application/json");
         });
+    }
+
+    /** Tells the nodes that the leader's work has failed, so that people can see it. */
+    private void reportFailure(SelfQuery query, HttpAnswer answer) throws IOException {
+        try {
+            amend(
+                    "{\"failedToken\":" + query.token("failed") + "}",
+                    answer,
+                    call -> answer.pass(call, "application/json"));
+        } catch (SelfQuery.Invalid e) {
+            SelfApi.refuse(e, answer);
+        }
+    }
+
+    private void amend(String change, HttpAnswer answer, Response response) throws IOException {
+        long incarnation = board.now().incarnation();
+        if (incarnation == 0) {
+            answer.with("Retry-After", "1").refuse(503, "no-member", "the member is joining");
+        } else {
+            forward(new NodeRequest("POST", path.membership(incarnation), List.of(), change), answer, response);
+        }
     }
 
     /** The group of a first member does not exist before its join, which may in turn wait for this answer. */

@@ -11,6 +11,7 @@ import io.groupmembership.sidecar.member.StatusBoard;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.Readers;
 import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,14 +40,23 @@ final class SelfApi {
     void get(String text, HttpAnswer answer) throws IOException {
         SelfQuery query = new SelfQuery(text);
         try {
-            OptionalLong started = query.startedNanos(BootClock.system().nanos());
+            OptionalLong started =
+                    query.startedNanos(board.settings(), BootClock.system().nanos());
             Optional<String> goal = query.waitsFor();
+            Readers.Work work = query.work();
             if (goal.isPresent()) {
                 Duration timeout = query.timeout();
-                hold(Promises.UNNAMED, started, answer, reader -> await(reader, goal.get(), timeout, answer));
+                hold(
+                        Promises.UNNAMED,
+                        started,
+                        Readers.Work.UNKNOWN,
+                        answer,
+                        reader -> await(reader, goal.get(), timeout, answer));
             } else if (query.watches()) {
                 boolean isLauncher = query.has("launcher");
-                hold(query.reader(), started, answer, reader -> stream(reader, isLauncher, answer));
+                hold(query.reader(), started, work, answer, reader -> stream(reader, work, isLauncher, answer));
+            } else if (work.job().isPresent()) {
+                answer.send(200, "application/json", json(askOnce(query.reader(), started, work), work, true));
             } else {
                 send(
                         board.apply(agent -> agent.readers()
@@ -58,6 +68,15 @@ final class SelfApi {
         } catch (SelfQuery.Invalid e) {
             refuse(e, answer);
         }
+    }
+
+    private Readers.Answer askOnce(String name, OptionalLong started, Readers.Work work) {
+        return board.apply(agent -> {
+            Readers.Reader reader = agent.readers().open(name, started, work);
+            Readers.Answer told = reader.answer().orElseThrow();
+            reader.disconnected();
+            return told;
+        });
     }
 
     static boolean isAcknowledgement(String text) {
@@ -88,7 +107,7 @@ final class SelfApi {
 
     void resign(String text, HttpAnswer answer) throws IOException {
         try {
-            long token = new SelfQuery(text).resignedToken();
+            long token = new SelfQuery(text).token("resign");
             board.tell(agent -> agent.application().resign(token, Duration.ZERO));
             answer.send(200, "application/json", "{}");
         } catch (SelfQuery.Invalid e) {
@@ -106,7 +125,7 @@ final class SelfApi {
         }
     }
 
-    private static void refuse(SelfQuery.Invalid e, HttpAnswer answer) throws IOException {
+    static void refuse(SelfQuery.Invalid e, HttpAnswer answer) throws IOException {
         answer.refuse(400, "invalid", String.valueOf(e.getMessage()));
     }
 
@@ -115,7 +134,8 @@ final class SelfApi {
     }
 
     /** Serves a request that takes its time. It ends as soon as the client has disconnected. */
-    private void hold(String name, OptionalLong started, HttpAnswer answer, Held held) throws IOException {
+    private void hold(String name, OptionalLong started, Readers.Work work, HttpAnswer answer, Held held)
+            throws IOException {
         if (!waiting.tryAcquire()) {
             answer.with("Retry-After", "1")
                     .refuse(
@@ -124,7 +144,7 @@ final class SelfApi {
                             "at most " + MAX_WAITING + " clients can watch or wait at a time");
             return;
         }
-        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, started));
+        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, started, work));
         Runnable disconnected = () -> board.tell(_ -> reader.disconnected());
         try {
             answer.whenDisconnected(disconnected);
@@ -171,7 +191,7 @@ final class SelfApi {
                 .flatMap(told -> told);
     }
 
-    private void stream(Readers.Reader reader, boolean isLauncher, HttpAnswer answer)
+    private void stream(Readers.Reader reader, Readers.Work work, boolean isLauncher, HttpAnswer answer)
             throws IOException, InterruptedException {
         answer.with("Cache-Control", "no-store").begin(200, "text/event-stream");
         while (true) {
@@ -179,18 +199,18 @@ final class SelfApi {
             if (told.isEmpty() && board.apply(_ -> reader.hasEnded())) {
                 return;
             }
-            String event =
-                    told.map(news -> "event: self\ndata: " + json(news, true)).orElse(": keepalive");
+            String event = told.map(news -> "event: self\ndata: " + json(news, work, true))
+                    .orElse(": keepalive");
             byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
             answer.chunk(bytes, bytes.length);
         }
     }
 
     private void send(Readers.Answer told, HttpAnswer answer) throws IOException {
-        answer.send(200, "application/json", json(told, false));
+        answer.send(200, "application/json", json(told, Readers.Work.UNKNOWN, false));
     }
 
-    private String json(Readers.Answer told, boolean isEvent) {
+    private String json(Readers.Answer told, Readers.Work work, boolean isEvent) {
         Self self = told.self();
         boolean admitted = self.incarnation() > 0;
         return ClusterJson.object(json -> {
@@ -209,6 +229,12 @@ final class SelfApi {
             json.writeStringField("clock", BootClock.system().source().word());
             json.writeStringField("instance", self.instance().toString());
             writeNumber(json, "token", admitted ? self.token() : null);
+            if (work.job().isPresent()) {
+                json.writeStringField("job", work.job().get());
+            }
+            if (work.wantsGrace()) {
+                writeGrace(json, board.settings());
+            }
             if (isEvent) {
                 OptionalLong receipt = told.receipt();
                 json.writeStringField(
@@ -218,6 +244,13 @@ final class SelfApi {
                 writeDeadline(json, told);
             }
         });
+    }
+
+    /** Tells a library how long to wait for its work when it is closed. */
+    static void writeGrace(JsonGenerator json, Settings settings) throws IOException {
+        if (settings.stop().grace().isPositive()) {
+            json.writeNumberField("stopGraceMillis", settings.stop().grace().toMillis());
+        }
     }
 
     /** For the launcher in a pod, which stops the command. */

@@ -1,12 +1,18 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.Settings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The parameters of {@code /v1/self} and {@code /v1/shards}. Unknown ones are ignored, so that newer applications work with this agent. */
 final class SelfQuery {
@@ -39,13 +45,36 @@ final class SelfQuery {
     }
 
     boolean watches() throws Invalid {
-        return get("watch", "true|false", "true or false").equals(Optional.of("true"));
+        return isTrue("watch");
+    }
+
+    private boolean isTrue(String name) throws Invalid {
+        return get(name, "true|false", "true or false").equals(Optional.of("true"));
     }
 
     /** {@link Promises#UNNAMED} if there is none. */
     String reader() throws Invalid {
-        return get("reader", "[A-Za-z0-9._-]{1,64}", "1 to 64 letters, digits, dots, hyphens or underscores")
-                .orElse(Promises.UNNAMED);
+        return name("reader").orElse(Promises.UNNAMED);
+    }
+
+    Readers.Work work() throws Invalid {
+        if (has("job") && (!has("reader") || has("wait"))) {
+            throw new Invalid("job requires reader, and can't be combined with wait");
+        }
+        return new Readers.Work(name("job"), isTrue("grace") && has("reader"));
+    }
+
+    private Optional<String> name(String parameter) throws Invalid {
+        return get(parameter, "[A-Za-z0-9._-]{1,64}", "1 to 64 letters, digits, dots, hyphens or underscores");
+    }
+
+    Set<Integer> failingShards() throws Invalid {
+        String pattern = "([0-9]{1,5}(,[0-9]{1,5}){0," + (ShardFailure.MAX - 1) + "}+)?";
+        return get("failing", pattern, "at most " + ShardFailure.MAX + " shards, separated by commas").stream()
+                .filter(text -> !text.isEmpty())
+                .flatMap(text -> Stream.of(text.split(",", -1)))
+                .map(Integer::valueOf)
+                .collect(Collectors.toSet());
     }
 
     String requiredReader() throws Invalid {
@@ -62,8 +91,8 @@ final class SelfQuery {
                 16);
     }
 
-    long resignedToken() throws Invalid {
-        return Long.parseLong(get("resign", "[0-9]{1,18}", "a fencing token").orElseThrow());
+    long token(String name) throws Invalid {
+        return Long.parseLong(get(name, "[0-9]{1,18}", "a fencing token").orElseThrow());
     }
 
     int capacity() throws Invalid {
@@ -104,10 +133,13 @@ final class SelfQuery {
         return timeout;
     }
 
-    /** A value that is not a number is ignored, as in earlier releases. */
-    OptionalLong startedNanos(long nowNanos) throws Invalid {
+    /**
+     * A value that is not a number is ignored, as in earlier releases. So is any value outside a pod, where the
+     * application may have another clock.
+     */
+    OptionalLong startedNanos(Settings settings, long nowNanos) throws Invalid {
         String text = values.getOrDefault("started", "");
-        if (!text.matches("[0-9]{1,18}")) {
+        if (!settings.isSidecar() || !text.matches("[0-9]{1,18}")) {
             return OptionalLong.empty();
         }
         long started = Long.parseLong(text);

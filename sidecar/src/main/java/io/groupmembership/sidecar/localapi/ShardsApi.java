@@ -9,6 +9,7 @@ import io.groupmembership.sidecar.rules.OwnShards;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 
 /** {@code /v1/shards}: the shards that the application has. */
@@ -53,7 +54,9 @@ final class ShardsApi {
         int capacity = query.capacity();
         long after = query.version("after").orElse(-1);
         long done = query.version("done").orElse(0);
-        OptionalLong started = query.startedNanos(BootClock.system().nanos());
+        OptionalLong started =
+                query.startedNanos(board.settings(), BootClock.system().nanos());
+        Set<Integer> failing = query.failingShards();
         if (!waiting.tryAcquire()) {
             answer.with("Retry-After", "1")
                     .refuse(429, "too-many-watchers", "at most " + MAX_WAITING + " requests can wait for shards");
@@ -61,6 +64,7 @@ final class ShardsApi {
         }
         try {
             OwnShards.Poll poll = board.apply(agent -> agent.shards().ask(reader, capacity, after, done, started));
+            board.tell(agent -> agent.shards().reportFailing(reader, failing));
             answer.whenDisconnected(() -> board.tell(_ -> poll.disconnected()));
             answer.send(200, "application/json", json(board.await(_ -> poll.answer())));
         } catch (InterruptedException e) {
@@ -80,6 +84,7 @@ final class ShardsApi {
                     Math.max(0, told.untilNanos() - board.now().atNanos()) / NANOS_OF_MILLI);
             json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
             json.writeStringField("clock", BootClock.system().source().word());
+            SelfApi.writeGrace(json, board.settings());
             ShardJson.write(json, "shards", told.shards());
         });
     }

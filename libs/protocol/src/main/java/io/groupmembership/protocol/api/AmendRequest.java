@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param token only with {@code lead} false: the token that the member gives up. If it has another one by now, it
  *     keeps that one
  * @param keep only with {@code drained} true: every member with this id joins drained, until a drain is undone
+ * @param failedToken sent alone, by the member itself: its work as the leader has failed with this token
  */
 public record AmendRequest(
         @Nullable Boolean drained,
@@ -21,7 +22,18 @@ public record AmendRequest(
         @Nullable Boolean lead,
         @Nullable Map<String, @Nullable String> metadata,
         @Nullable Long token,
-        @Nullable Boolean keep) {
+        @Nullable Boolean keep,
+        @Nullable Long failedToken) {
+    public AmendRequest(
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Boolean lead,
+            @Nullable Map<String, @Nullable String> metadata,
+            @Nullable Long token,
+            @Nullable Boolean keep) {
+        this(drained, ready, lead, metadata, token, keep, null);
+    }
+
     public AmendRequest(
             @Nullable Boolean drained,
             @Nullable Boolean ready,

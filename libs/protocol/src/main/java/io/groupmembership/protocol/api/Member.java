@@ -1,5 +1,6 @@
 package io.groupmembership.protocol.api;
 
+import io.groupmembership.protocol.PodRun;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param ready false if its application is not ready for work. Only a standby can lead then
  * @param leadOrder the member with the smallest value leads; the incarnation if absent; 0: it can't lead
  * @param standby true if its command runs only while it leads; otherwise absent
+ * @param hasAddress false if it gave no address, so that {@code address} is that of its agent; otherwise absent
  */
 public record Member(
         String memberId,
@@ -25,10 +27,39 @@ public record Member(
         @Nullable Boolean ready,
         @Nullable Long leadOrder,
         @Nullable Boolean standby,
+        @Nullable Boolean hasAddress,
         Map<String, String> metadata) {
     public Member {
         // older nodes send only the old name
         hasAgent = fenced;
+    }
+
+    /** A member that has given its address. */
+    public Member(
+            String memberId,
+            String address,
+            long incarnation,
+            String monitor,
+            boolean hasAgent,
+            boolean fenced,
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Long leadOrder,
+            @Nullable Boolean standby,
+            Map<String, String> metadata) {
+        this(
+                memberId,
+                address,
+                incarnation,
+                monitor,
+                hasAgent,
+                fenced,
+                drained,
+                ready,
+                leadOrder,
+                standby,
+                null,
+                metadata);
     }
 
     /** A member that is no standby. */
@@ -68,8 +99,16 @@ public record Member(
         return MemberState.of(memberId.equals(leader), isDrained(), isReady, standsBy);
     }
 
-    /** Whether it should get work: it is ready, and not drained. */
+    /**
+     * Whether it should get work: it is ready, is not drained, and its pod is not being deleted. A command that runs
+     * only on the leader serves until it ends, because no other pod could take its work.
+     */
     public boolean serves() {
+        return servesIfLeader() && (Boolean.TRUE.equals(standby) || !metadata.containsKey(PodRun.TERMINATING));
+    }
+
+    /** Whether it should get the leader's work, provided that it leads. */
+    public boolean servesIfLeader() {
         return !isDrained() && !Boolean.FALSE.equals(ready);
     }
 }

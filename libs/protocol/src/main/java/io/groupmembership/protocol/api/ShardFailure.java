@@ -1,9 +1,9 @@
 package io.groupmembership.protocol.api;
 
 /**
- * A shard whose command keeps failing on a member.
+ * A shard whose work keeps failing on a member.
  *
- * @param exitCode of the last run
+ * @param exitCode of the last run, or {@link #NO_EXIT_CODE}
  * @param avoided whether the member asks that others take the shard. It stays listed for a while after it has moved
  */
 public record ShardFailure(int shard, int exitCode, boolean avoided) {
@@ -11,4 +11,7 @@ public record ShardFailure(int shard, int exitCode, boolean avoided) {
     public static final int MAX = 256;
 
     public static final int LAST_EXIT_CODE = 255;
+
+    /** For work that runs inside an application. */
+    public static final int NO_EXIT_CODE = 0;
 }

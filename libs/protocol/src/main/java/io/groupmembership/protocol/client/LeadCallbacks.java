@@ -3,6 +3,7 @@ package io.groupmembership.protocol.client;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +18,7 @@ final class LeadCallbacks {
     private static final long IDLE_MILLIS = 1_000;
 
     private final Lease.Listener listener;
-    private final AgentCalls agent;
+    private final AgentReader agent;
     private final LongSupplier leading;
     private final Thread thread;
     private final Semaphore news = new Semaphore(0);
@@ -35,7 +36,7 @@ final class LeadCallbacks {
     private boolean failed;
 
     /** @param leading the token with which the agent lets this process lead now; 0 if there is none */
-    LeadCallbacks(Lease.Listener listener, AgentCalls agent, LongSupplier leading) {
+    LeadCallbacks(Lease.Listener listener, AgentReader agent, LongSupplier leading) {
         this.listener = listener;
         this.agent = agent;
         this.leading = leading;
@@ -83,6 +84,9 @@ final class LeadCallbacks {
     private void run() {
         while (!closed || announced != 0 || tasks.get() > 0) {
             if (!step()) {
+                if (announced != 0 || tasks.get() == 0) {
+                    agent.handled(announced);
+                }
                 awaitNews();
             }
         }
@@ -99,7 +103,7 @@ final class LeadCallbacks {
         long before = announced;
         if (before != 0 && before != token) {
             announced = 0;
-            failed = !call(() -> listener.lost(before));
+            failed = !call(before, () -> listener.lost(before));
             return true;
         }
         if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed && tasks.get() == 0) {
@@ -109,18 +113,20 @@ final class LeadCallbacks {
         }
         if (before == 0 && token != 0) {
             announced = token;
-            call(() -> listener.gained(token));
+            call(token, () -> listener.gained(token));
             return true;
         }
         return false;
     }
 
-    private static boolean call(Runnable callback) {
+    private boolean call(long token, Runnable callback) {
         try {
             callback.run();
             return true;
         } catch (Exception | Error e) {
-            LOG.log(Level.WARNING, "a listener of the lease failed", e);
+            LOG.log(Level.ERROR, "a listener of the lease failed", e);
+            // a frozen agent must not delay the next callback
+            var unused = CompletableFuture.runAsync(() -> agent.reportFailure(token));
             return false;
         }
     }

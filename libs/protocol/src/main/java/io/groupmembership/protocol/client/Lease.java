@@ -1,5 +1,6 @@
 package io.groupmembership.protocol.client;
 
+import io.groupmembership.protocol.client.AgentReader.State;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.io.IOException;
@@ -34,9 +35,8 @@ import java.util.Optional;
  * <p>In a pod each run of the application has an incarnation of its own. This class tells the agent when its container
  * was started, and so never gets the incarnation of a previous run.
  *
- * <p>{@link #isValid} is never true if the agent uses another clock than this process. From Java 23 on, native
- * access ({@code --enable-native-access}) makes the clock exact; without it the lease ends up to a hundredth of a
- * second early. Thread-safe.
+ * <p>This process and its agent need Linux, but their clocks may have any offset. Tests can use a {@link FakeAgent}.
+ * Thread-safe.
  */
 public final class Lease implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
@@ -59,7 +59,10 @@ public final class Lease implements AutoCloseable {
             public void lost(long token) {}
         };
 
-        /** This process leads. Start the leader's work on another thread, and return. */
+        /**
+         * This process leads. Start the leader's work on another thread, and return. If this throws an exception, the
+         * process still leads, and {@code gm check} shows the failure.
+         */
         void gained(long token);
 
         /**
@@ -77,48 +80,76 @@ public final class Lease implements AutoCloseable {
         void run(long token) throws E;
     }
 
-    /** @param endsNanos by the boot clock */
-    private record Term(long incarnation, long endsNanos, boolean leads) {
-        boolean runs(long nowNanos) {
-            return incarnation != 0 && endsNanos - nowNanos > 0;
-        }
+    /** Work for {@link #whileLeader}. */
+    @FunctionalInterface
+    public interface Work {
+        /**
+         * Runs on a thread of its own. Return once the term has ended, and nothing acts with its token any more: the next
+         * member then leads at once. After an exception at that point, it waits for the end of the lease.
+         *
+         * <p>If this ends earlier, it is called again after a pause. After three exceptions in a row, the member resigns.
+         */
+        void run(Term term) throws Exception;
     }
 
-    private static final Term NONE = new Term(0, 0, false);
-
-    private final AgentCalls agent;
-    private final LeaseClock clock;
-    private final boolean comparable;
+    private final AgentReader agent;
+    private final Optional<String> job;
+    private final Optional<LeaderWork> work;
+    private final LeaseClock clock = BootClock.system();
     private final Thread refreshing;
     private final Optional<LeadCallbacks> callbacks;
-    private volatile Term term = NONE;
+    private volatile State term = State.NONE;
     /** The term in which this process drained its member. Answers from before that may still be on their way. */
-    private volatile Term drained = NONE;
+    private volatile State drained = State.NONE;
+
+    /** The last token with which this process has resigned. */
+    private volatile long resigned;
 
     private volatile boolean closed;
+
+    /** After {@link #close}, the agent must go on renewing the promise until the work has stopped. */
+    private volatile boolean follows = true;
     /** Used only by the refreshing thread. */
     private boolean hasLed;
-    /** Whether the agent's silence has been logged. Used only by the refreshing thread. */
-    private boolean warned;
+    /** The level at which a failed request was logged, until an answer arrives. Used only by the refreshing thread. */
+    private Level logged = Level.OFF;
 
-    private Lease(URI agent, Optional<Listener> listener) {
-        BootClock bootClock = BootClock.system();
-        this.agent = new AgentCalls(agent);
-        this.clock = bootClock;
-        this.comparable = bootClock.source().isShared();
+    private Lease(URI agent, Optional<Listener> listener, Optional<String> job, Optional<Work> work) {
+        this.agent = AgentReader.of(agent, false);
+        this.job = job;
+        this.work = work.map(one -> new LeaderWork(this, one));
         this.refreshing = new Thread(this::refreshAgainAndAgain, "lease refresh");
         refreshing.setDaemon(true);
-        this.callbacks = listener.map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
+        this.callbacks =
+                listener.or(() -> this.work).map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
     }
 
     /** @param agent the URL of this process's agent, as in {@code http://127.0.0.1:7117} */
     public static Lease of(URI agent) {
-        return new Lease(agent, Optional.empty()).start();
+        return new Lease(agent, Optional.empty(), Optional.empty(), Optional.empty()).start();
     }
 
     /** The same with callbacks. {@link #leadership} then has a value only between {@code gained} and {@code lost}. */
     public static Lease of(URI agent, Listener listener) {
-        return new Lease(agent, Optional.of(listener)).start();
+        return new Lease(agent, Optional.of(listener), Optional.empty(), Optional.empty()).start();
+    }
+
+    /** Runs the work whenever this process leads, until the lease is closed. */
+    public static Lease whileLeader(URI agent, Work work) {
+        return new Lease(agent, Optional.empty(), Optional.empty(), Optional.of(work)).start();
+    }
+
+    /**
+     * The same, but of all processes of the member that name this job, only one leads at a time.
+     *
+     * @throws IllegalArgumentException unless the name has 1 to 64 letters, digits, dots, hyphens or underscores
+     */
+    public static Lease whileLeader(URI agent, String job, Work work) {
+        if (!job.matches("[A-Za-z0-9._-]{1,64}")) {
+            throw new IllegalArgumentException(
+                    "job must be 1 to 64 letters, digits, dots, hyphens or underscores, not '" + job + "'");
+        }
+        return new Lease(agent, Optional.empty(), Optional.of(job), Optional.of(work)).start();
     }
 
     private Lease start() {
@@ -134,8 +165,8 @@ public final class Lease implements AutoCloseable {
 
     /** The incarnation of the present lease, which is a fencing token; empty without a lease. */
     public Optional<Long> incarnation() {
-        Term current = term;
-        return current.runs(clock.nanos()) ? Optional.of(current.incarnation) : Optional.empty();
+        State current = term;
+        return current.runs(clock.nanos()) ? Optional.of(current.token()) : Optional.empty();
     }
 
     /**
@@ -150,7 +181,8 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Runs the task on this thread if this process leads. A planned handover and {@link #close} wait for the task, but
-     * only for the rest of the lease. Nothing interrupts a task that takes longer: it runs beside the next leader.
+     * only for the rest of the lease, or for the agent's {@code --stop-grace}. Nothing interrupts a task that takes longer:
+     * it runs beside the next leader.
      *
      * @return whether the task has run
      * @throws IllegalStateException if this lease has no listener; {@link Listener#NONE} is enough
@@ -172,11 +204,35 @@ public final class Lease implements AutoCloseable {
     }
 
     private long leadingToken() {
-        Term current = term;
-        Term given = drained;
+        State current = term;
+        State given = drained;
         long nowNanos = clock.nanos();
-        boolean givenUp = given.incarnation == current.incarnation && given.runs(nowNanos);
-        return current.leads && current.runs(nowNanos) && !givenUp ? current.incarnation : 0;
+        boolean givenUp = current.token() == resigned || (given.token() == current.token() && given.runs(nowNanos));
+        return current.leads() && current.runs(nowNanos) && !givenUp ? current.token() : 0;
+    }
+
+    /**
+     * Ends the term if this process leads. The next member leads once the work has stopped, and this one goes to the back
+     * of the line.
+     *
+     * @throws IOException if the agent has not confirmed it; repeating the call does no harm
+     */
+    public void resign() throws IOException {
+        long token = leadingToken();
+        if (token != 0) {
+            agent.resign(token);
+            resigned = token;
+        }
+    }
+
+    void resignAsFailing(long token) {
+        LOG.log(Level.ERROR, "resigning the lead with token " + token + ", because the work keeps failing");
+        agent.reportFailure(token);
+        try {
+            agent.resign(token);
+        } catch (IOException e) {
+            LOG.log(Level.ERROR, "can't resign: " + e);
+        }
     }
 
     /**
@@ -187,8 +243,8 @@ public final class Lease implements AutoCloseable {
      */
     public void drain() throws IOException {
         agent.drain(true);
-        Term current = term;
-        if (current.leads) {
+        State current = term;
+        if (current.leads()) {
             drained = current;
         }
     }
@@ -203,14 +259,15 @@ public final class Lease implements AutoCloseable {
     }
 
     private void refreshAgainAndAgain() {
-        while (!closed) {
+        while (follows) {
             try {
-                agent.follow(this::take);
+                agent.follow(job, callbacks.isPresent(), this::take);
             } catch (IOException e) {
                 // if the agent does not answer, the lease is neither extended nor ended
-                if (!warned && !closed) {
-                    warned = true;
-                    LOG.log(Level.WARNING, "can't renew the lease at " + agent + ", trying again: " + e);
+                Level level = e instanceof AgentReader.UnsupportedException ? Level.ERROR : Level.WARNING;
+                if (level != logged && !closed) {
+                    logged = level;
+                    LOG.log(level, "can't renew the lease at " + agent + ", trying again: " + e);
                 }
             }
             try {
@@ -222,47 +279,43 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Returns whether more answers are wanted. */
-    private boolean take(String json) {
-        warned = false;
-        Term next = SelfAnswer.read(json)
-                .filter(SelfAnswer::isMember)
-                .filter(self -> comparable && BootClock.Source.isShared(self.clock()))
-                .map(self -> new Term(self.incarnation(), self.leaseEndsNanos(), self.leader()))
-                .orElse(NONE);
+    private boolean take(State next) {
+        logged = Level.OFF;
         synchronized (this) {
-            hasLed |= next.leads && !closed;
-            term = closed ? NONE : next;
+            hasLed |= next.leads() && !closed;
+            term = closed ? State.NONE : next;
         }
-        if (closed && next.leads && !hasLed) {
+        if (closed && next.leads() && !hasLed) {
             // the agent has got this request only after the one to close
             agent.close();
         }
-        callbacks.ifPresent(one -> one.changed(SelfAnswer.receipt(json)));
-        return !closed;
+        callbacks.ifPresentOrElse(one -> one.changed(next.receipt()), () -> agent.handled(leadingToken()));
+        return follows;
     }
 
     /**
      * Makes the lease invalid from now on, and tells the agent that this process no longer acts as the leader. So stop
-     * the leader's work first, or in {@link Listener#lost}: this waits for that callback, at most until the lease would
-     * have ended. The member stays in its group.
+     * the leader's work first, or in {@link Listener#lost}: this waits for that callback, at most until the lease or the
+     * agent's grace time would have ended. The member stays in its group.
      */
     @Override
     public void close() {
-        Term last;
+        State last;
         synchronized (this) {
             if (closed) {
                 return;
             }
             closed = true;
             last = term;
-            term = NONE;
+            term = State.NONE;
         }
+        long leftNanos = Math.max(last.graceNanos(), last.runs(clock.nanos()) ? last.endsNanos() - clock.nanos() : 0);
+        // the work can't wait for its own end
+        Duration limit = work.filter(LeaderWork::runsOnThisThread).isPresent()
+                ? Duration.ZERO
+                : CLOSE_LIMIT.plusNanos(leftNanos);
+        callbacks.ifPresentOrElse(one -> one.close(limit), agent::close);
+        follows = false;
         refreshing.interrupt();
-        if (callbacks.isPresent()) {
-            long leftNanos = last.runs(clock.nanos()) ? last.endsNanos - clock.nanos() : 0;
-            callbacks.get().close(CLOSE_LIMIT.plusNanos(leftNanos));
-            return;
-        }
-        agent.close();
     }
 }

@@ -36,6 +36,13 @@ record SelfAnswer(String state, long incarnation, long leaseEndsNanos, String cl
         return field(json, "acknowledge", "\"([0-9a-f]{1,16})\"").orElse("");
     }
 
+    /** The value of a field with milliseconds; 0 if it has none. */
+    static long nanosOf(String json, String name) {
+        return field(json, name, "(\\d{1,12})")
+                .map(millis -> Long.parseLong(millis) * 1_000_000)
+                .orElse(0L);
+    }
+
     static Optional<String> field(String json, String name, String value) {
         Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*" + value + "\\s*[,}]")
                 .matcher(json);

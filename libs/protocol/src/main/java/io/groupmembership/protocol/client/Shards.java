@@ -2,11 +2,13 @@ package io.groupmembership.protocol.client;
 
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ShardHash;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -38,8 +40,9 @@ public final class Shards implements AutoCloseable {
     /** Is told when this process gains and loses a shard. All calls are on one thread that belongs to this class. */
     public interface Handler {
         /**
-         * Start the shard's work on another thread, and return. If this throws an exception, the process still owns the
-         * shard, and the call is not repeated.
+         * Start the shard's work on another thread, and return. If this throws an exception, {@link #stop} is
+         * called. Once that has succeeded, this call is repeated after a pause. After three failures in a row, the shard
+         * moves to another member.
          */
         void start(int shard, long token);
 
@@ -50,7 +53,10 @@ public final class Shards implements AutoCloseable {
         void stop(int shard);
     }
 
-    private final AgentCalls agent;
+    /** A shard whose start has failed. */
+    private record Retry(long token, Failures failures) {}
+
+    private final AgentReader agent;
     private final int maxShards;
     private final Handler handler;
     private final LeaseClock clock = BootClock.system();
@@ -60,13 +66,14 @@ public final class Shards implements AutoCloseable {
     /** The tokens between {@code start} and {@code stop}, by shard. */
     private final Map<Integer, Long> started = new ConcurrentHashMap<>();
 
+    private final Map<Integer, Retry> retries = new ConcurrentHashMap<>();
     private volatile ShardsAnswer latest = ShardsAnswer.NONE;
     private volatile long done;
     private volatile boolean closed;
 
     private Shards(URI agent, int maxShards, Handler handler) {
         this.maxShards = maxShards;
-        this.agent = new AgentCalls(agent);
+        this.agent = AgentReader.of(agent, true);
         this.handler = handler;
     }
 
@@ -134,15 +141,16 @@ public final class Shards implements AutoCloseable {
     }
 
     private void ask() throws InterruptedException {
-        String after = "";
+        OptionalLong after = OptionalLong.empty();
         boolean failing = false;
-        while (!closed) {
+        // it goes on asking while close() waits, so that the shards are held until they have stopped
+        while (!Thread.interrupted()) {
             try {
-                after = "&after=" + request(after).version();
+                after = OptionalLong.of(request(after).version());
                 failing = false;
             } catch (IOException e) {
                 LOG.log(
-                        failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                        failing || closed ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "can't ask for shards: " + e);
                 failing = true;
                 Thread.sleep(RETRY.toMillis());
@@ -150,8 +158,13 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    private ShardsAnswer request(String after) throws IOException {
-        ShardsAnswer answer = ShardsAnswer.read(agent.shards(after + "&capacity=" + maxShards + "&done=" + done));
+    private ShardsAnswer request(OptionalLong after) throws IOException {
+        List<Integer> failing = retries.entrySet().stream()
+                .filter(one -> one.getValue().failures().persist())
+                .map(Map.Entry::getKey)
+                .limit(ShardFailure.MAX)
+                .toList();
+        ShardsAnswer answer = agent.shards(after, maxShards, done, failing);
         synchronized (this) {
             latest = answer.isNewerThan(latest) ? answer : latest;
             notifyAll();
@@ -174,7 +187,11 @@ public final class Shards implements AutoCloseable {
                 return;
             }
             acknowledge(answer.version());
+            retries.entrySet()
+                    .removeIf(one -> !Objects.equals(
+                            wanted.get(one.getKey()), one.getValue().token()));
             start(answer, wanted);
+            agent.handled(answer.version());
             awaitOtherThan(answer);
         }
     }
@@ -195,7 +212,7 @@ public final class Shards implements AutoCloseable {
         if (version != done) {
             done = version;
             try {
-                request("");
+                request(OptionalLong.empty());
             } catch (IOException e) {
                 // the other thread's next request has it too
             }
@@ -208,10 +225,28 @@ public final class Shards implements AutoCloseable {
             if (latest.version() != answer.version() || wanted(latest).isEmpty()) {
                 return;
             }
-            if (started.putIfAbsent(grant.getKey(), grant.getValue()) == null) {
-                tell(() -> handler.start(grant.getKey(), grant.getValue()), "start", grant.getKey());
-            }
+            start(grant.getKey(), grant.getValue());
         }
+    }
+
+    /** A shard whose start has failed counts as started until its stop has succeeded. */
+    private void start(int shard, long token) {
+        Retry retry = retries.get(shard);
+        Failures failures = retry == null ? Failures.NONE : retry.failures();
+        if (retry == null
+                ? started.containsKey(shard)
+                : System.nanoTime() - failures.lastNanos() < failures.pause().toNanos()) {
+            return;
+        }
+        if (started.putIfAbsent(shard, token) == null && tell(() -> handler.start(shard, token), "start", shard)) {
+            retries.remove(shard);
+            return;
+        }
+        started.remove(shard);
+        if (!tell(() -> handler.stop(shard), "stop", shard)) {
+            started.put(shard, token);
+        }
+        retries.put(shard, new Retry(token, failures.plusOne(System.nanoTime())));
     }
 
     /** Nothing may end this thread: the other one would go on asking for shards that nobody starts or stops. */
@@ -225,20 +260,25 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Also returns at the end of the lease, if a shard is started. */
+    /** Also returns at the end of the lease, if a shard is started, and in time for each retry. */
     private synchronized void awaitOtherThan(ShardsAnswer answer) throws InterruptedException {
         while (!closed
                 && !latest.isNewerThan(answer)
                 && (started.isEmpty() || !wanted(answer).isEmpty())) {
             TimeUnit.NANOSECONDS.timedWait(
                     this,
-                    started.isEmpty() ? Long.MAX_VALUE : Math.min(answer.endsNanos() - clock.nanos(), RETRY.toNanos()));
+                    started.isEmpty() && retries.isEmpty()
+                            ? Long.MAX_VALUE
+                            : Math.min(answer.endsNanos() - clock.nanos(), RETRY.toNanos()));
+            if (!retries.isEmpty()) {
+                return;
+            }
         }
     }
 
     /**
-     * Stops all shards and gives them back. Waits for {@link Handler#stop}, at most until the lease would have ended. The
-     * member stays in its group.
+     * Stops all shards and gives them back. Waits for {@link Handler#stop}, at most until the lease or the agent's grace time
+     * would have ended. The member stays in its group.
      */
     @Override
     public void close() {
@@ -246,14 +286,14 @@ public final class Shards implements AutoCloseable {
             closed = true;
             notifyAll();
         }
-        asking.interrupt();
         try {
             if (!Thread.currentThread().equals(calling)) {
-                long leftNanos = Math.max(0, latest.endsNanos() - clock.nanos());
+                long leftNanos = Math.max(latest.graceNanos(), latest.endsNanos() - clock.nanos());
                 TimeUnit.NANOSECONDS.timedJoin(calling, CLOSE_LIMIT.toNanos() + leftNanos);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        asking.interrupt();
     }
 }

@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.client;
 
-import io.groupmembership.protocol.clock.BootClock;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,16 +11,14 @@ import java.util.regex.Pattern;
  *
  * @param tokens by shard
  * @param endsNanos by the boot clock
+ * @param graceNanos how long a planned move waits for a shard to stop
  */
-record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long endsNanos) {
-    static final ShardsAnswer NONE = new ShardsAnswer(0, 0, Map.of(), 0);
+record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long endsNanos, long graceNanos) {
+    static final ShardsAnswer NONE = new ShardsAnswer(0, 0, Map.of(), 0, 0);
     private static final Pattern GRANT = Pattern.compile("\\{\"shard\":(\\d{1,5}),\"token\":(\\d{1,18})[,}]");
 
     static ShardsAnswer read(String json) throws IOException {
-        if (!BootClock.Source.isShared(field(json, "clock", "\"([a-z_]+)\""))
-                || !BootClock.system().source().isShared()) {
-            throw new IOException("the agent and this process have no clock in common");
-        }
+
         Map<Integer, Long> tokens = new TreeMap<>();
         Matcher grant = GRANT.matcher(json);
         while (grant.find()) {
@@ -31,7 +28,12 @@ record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long end
                 Long.parseLong(field(json, "version", "\"(\\d{1,18})\"")),
                 Integer.parseInt(field(json, "count", "(\\d{1,5})")),
                 tokens,
-                Long.parseLong(field(json, "leaseEndsBoottimeNanos", "(-?\\d{1,18})")));
+                Long.parseLong(field(json, "leaseEndsBoottimeNanos", "(-?\\d{1,18})")),
+                SelfAnswer.nanosOf(json, "stopGraceMillis"));
+    }
+
+    ShardsAnswer endingAt(long ownEndsNanos) {
+        return new ShardsAnswer(version, count, tokens, ownEndsNanos, graceNanos);
     }
 
     private static String field(String json, String name, String value) throws IOException {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * </ol>
  *
  * <p>The first two are the same clock in all processes of a machine, so their readings may be compared, except in a
- * container with its own time namespace.
+ * container with its own time namespace or its own /proc/uptime.
  */
 public final class BootClock implements LeaseClock {
     /** The clock that is used. */

@@ -15,12 +15,13 @@ import java.util.Set;
  *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
  *       request that names the token does no harm.
  *   <li>It gives up a retired token, or says goodbye, only when no promise is left and the run of its own command is
- *       over. Until then, a promise can be prolonged for a pod's command that is shutting down.
+ *       over. Until then, a promise can be prolonged for a reader that is still stopping.
  *   <li>A member without a token that is not held back asks for a new one. A missing application holds it back too.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent
  *       has seen, and tokens that others have used.
  *   <li>An agent that checks its application reports the result until a view shows it. The {@link Role} says what that
  *       means for the lead.
+ *   <li>A member that shuts down retires its token as soon as nothing uses it, and asks for no other.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -82,6 +83,8 @@ public class Candidacy {
     private boolean passes;
     private boolean commandRuns;
     private boolean lacksApplication;
+    private boolean shutsDown;
+    private boolean refusesTraffic;
     private OptionalLong pauseEndsNanos = OptionalLong.empty();
 
     /** Without a check. */
@@ -104,7 +107,7 @@ public class Candidacy {
     public void listed(boolean isDrained, boolean isReady, long newOrder) {
         drained = isDrained;
         listedAsReady = isReady;
-        listed(isDrained || (!isReady && role != Role.STANDS_BY), newOrder);
+        listed(isDrained || (!isReady && role != Role.STANDS_BY && !refusesTraffic), newOrder);
     }
 
     /** The part of that entry which decides about the lead. */
@@ -145,6 +148,41 @@ public class Candidacy {
         return !drained && (role == Role.UNCHECKED ? listedAsReady : passes);
     }
 
+    // ---- the shutdown
+
+    /** The member reports that it is not ready, but that does not end its lead. Returns whether this is new. */
+    public boolean refuseTraffic() {
+        boolean isNew = !refusesTraffic;
+        refusesTraffic = true;
+        return isNew;
+    }
+
+    public boolean isListedAsReady() {
+        return listedAsReady;
+    }
+
+    /** Call this repeatedly during a shutdown. Returns whether it has retired the token. */
+    public boolean retireIfUnused(long nowNanos) {
+        shutsDown = true;
+        if (retired == token || (leads() && (commandRuns || promisedNanos(nowNanos) > 0))) {
+            return false;
+        }
+        retired = token;
+        return true;
+    }
+
+    /** The time until the last promise runs out; 0 if there is none. */
+    public long promisedNanos(long nowNanos) {
+        return promises.leftNanos(nowNanos);
+    }
+
+    /** The time until this reader's promise runs out; 0 if it has none. */
+    public long promisedNanos(String reader, long nowNanos) {
+        return promises.to(reader, nowNanos)
+                .map(promise -> promise.endNanos() - nowNanos)
+                .orElse(0L);
+    }
+
     // ---- what the application is told
 
     /** The fencing token: the incarnation, or the larger number with which the member may lead again. */
@@ -173,12 +211,13 @@ public class Candidacy {
     }
 
     /**
-     * Holds the lead for a reader that is still stopping, until the end of the member's lease. Returns false if its
+     * Holds the lead for a reader that is still stopping, at most until the end of the member's lease. Returns false if its
      * promise has run out: the token may have been given up since.
      */
     public boolean prolong(String reader, long untilNanos, long nowNanos) {
         Optional<Promises.Promise> held = voided ? Optional.empty() : promises.to(reader, nowNanos);
-        held.ifPresent(promise -> promises.make(reader, promise.token(), untilNanos, nowNanos));
+        held.filter(promise -> untilNanos + Lending.CLOCK_STEP_NANOS - promise.endNanos() > 0)
+                .ifPresent(promise -> promises.make(reader, promise.token(), untilNanos, nowNanos));
         return held.isPresent();
     }
 
@@ -226,15 +265,18 @@ public class Candidacy {
         }
     }
 
-    /** Giving up comes first, because nobody leads meanwhile. */
+    /** Giving up comes before the result of a check, because nobody leads meanwhile. */
     public Step next(long nowNanos) {
         Step step = nextAboutLead(nowNanos);
+        if (refusesTraffic) {
+            return listedAsReady ? new Step.Report(false) : step;
+        }
         boolean reports = role != Role.UNCHECKED && passes != listedAsReady;
         return reports && !(step instanceof Step.GiveUp) ? new Step.Report(passes) : step;
     }
 
     private Step nextAboutLead(long nowNanos) {
-        if (order == 0 && (heldBack || lacksApplication)) {
+        if (order == 0 && (heldBack || lacksApplication || shutsDown)) {
             return new Step.Nothing();
         }
         if (order == 0) {

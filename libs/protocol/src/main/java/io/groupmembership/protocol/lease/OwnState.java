@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param wasDrained whether it was drained when it left; null if it has not, or if that is no longer on record
  * @param shards with the position of this state; null unless it is a member
  * @param idle whether it neither leads, nor is next in line, nor takes shards. A change may wait for the next repetition
+ * @param terminating whether its pod is being deleted
  */
 public record OwnState(
         long view,
@@ -31,7 +32,8 @@ public record OwnState(
         boolean revoked,
         @Nullable Boolean wasDrained,
         @Nullable ShardList shards,
-        boolean idle) {
+        boolean idle,
+        boolean terminating) {
     /** The type of the event. */
     public static final String EVENT = "member";
 
@@ -70,6 +72,7 @@ public record OwnState(
                 revoked,
                 wasDrained,
                 shards,
+                false,
                 false);
     }
 

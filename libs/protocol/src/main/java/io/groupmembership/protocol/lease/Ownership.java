@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -19,7 +20,7 @@ import java.util.Set;
  *   <li>Each answer promises the listed shards until the end of the member's lease.
  *   <li>A recalled grant is retired: it is in no later answer, whatever the nodes list.
  *   <li>A retired grant is released when the reader is done with an answer that lacks it, or when the last promise that
- *       had it has run out.
+ *       had it has run out. A grace time can prolong that promise.
  *   <li>A list that is not newer than an earlier one is ignored.
  * </ol>
  *
@@ -40,7 +41,7 @@ public class Ownership {
     public record Report(int capacity, List<Grant> released) {}
 
     /** The reader may rely on a retired grant until it is done with this version, or until this time. */
-    private record Hold(long version, long endNanos) {}
+    private record Hold(long version, long endNanos, OptionalLong graceEndsNanos) {}
 
     private final Set<Grant> retired = new LinkedHashSet<>();
     private final Map<Grant, Hold> holds = new HashMap<>();
@@ -78,6 +79,11 @@ public class Ownership {
         }
     }
 
+    /** The shards that this reader may keep; empty if another reader has them. */
+    public Optional<List<Grant>> shardsOf(String name) {
+        return isReader(name) ? Optional.of(active) : Optional.empty();
+    }
+
     /** The newest one. */
     public ShardList list() {
         return list;
@@ -91,7 +97,7 @@ public class Ownership {
         version++;
         for (Grant grant : grants) {
             if (retired.add(grant)) {
-                holds.put(grant, new Hold(version, holdEndNanos(promisedNanos)));
+                holds.put(grant, new Hold(version, holdEndNanos(promisedNanos), OptionalLong.empty()));
             }
         }
         active = list.kept().stream().filter(grant -> !retired.contains(grant)).toList();
@@ -172,6 +178,18 @@ public class Ownership {
         }
         promisedNanos = leaseEndsNanos - promisedNanos > 0 ? leaseEndsNanos : promisedNanos;
         return new Answer(version, list.count(), active, leaseEndsNanos);
+    }
+
+    /** Holds the shards that the reader is still stopping until the end of the lease, but only for the grace time. */
+    public void prolong(String name, long leaseEndsNanos, long graceNanos, long nowNanos) {
+        expire(nowNanos);
+        if (isReader(name) && graceNanos > 0) {
+            holds.replaceAll((grant, hold) -> {
+                long lastNanos = hold.graceEndsNanos().orElse(nowNanos + graceNanos);
+                long endNanos = Math.max(hold.endNanos(), Math.min(leaseEndsNanos, lastNanos));
+                return new Hold(hold.version(), endNanos, OptionalLong.of(lastNanos));
+            });
+        }
     }
 
     /**

@@ -26,7 +26,7 @@ class LeaseOfAnOldAgentTest {
         HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         agent.createContext("/v1/self", exchange -> {
             byte[] body = """
-                    {"state":"member","incarnation":17,"leader":%s,"leaseEndsBoottimeNanos":%d,"clock":"boottime"}""".formatted(leads.get(), ends).getBytes(StandardCharsets.UTF_8);
+                    {"state":"member","incarnation":17,"leader":%s,"leaseEndsBoottimeNanos":%d,"leaseRemainingMillis":600000,"clock":"boottime"}""".formatted(leads.get(), ends).getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(exchange.getRequestMethod().equals("GET") ? 200 : 405, body.length);
             exchange.getResponseBody().write(body);

@@ -42,6 +42,12 @@ public record Diagnosis(
         long nowMillis,
         LongFunction<String> formatTime) {
 
+    /** The key in a member's metadata of the last token with which its work as the leader has failed. */
+    public static final String FAILED_TOKEN = "groupmembership.io/failed-token";
+
+    /** How long such a failure is reported after its term has ended. */
+    private static final long FAILURE_SHOWN_MILLIS = 300_000;
+
     /** @param stops whether the work is not being done */
     private record Cause(String reason, String detail, boolean stops, long sinceMillis) {}
 
@@ -50,7 +56,8 @@ public record Diagnosis(
         Optional<ShardSummary> shards = state.shardSummary(group).filter(ShardSummary::hasShards);
         Optional<GroupProblem> lead = state.leader(group)
                 .map(leader -> ofLeader(leader, shards.isPresent()))
-                .orElseGet(() -> withoutLeader(shards.isPresent()));
+                .orElseGet(() -> withoutLeader(shards.isPresent()))
+                .or(this::ofFailedWork);
         return Stream.concat(lead.stream(), shards.flatMap(this::ofShards).stream())
                 .toList();
     }
@@ -66,6 +73,24 @@ public record Diagnosis(
                         "the leader " + leader.memberId() + " " + cause.detail,
                         leader.incarnation(),
                         Math.max(cause.sinceMillis, termBeganMillis())));
+    }
+
+    /** This is only a warning, because the member may do other work, and the lead may have moved on. */
+    private Optional<GroupProblem> ofFailedWork() {
+        return state.terms(group).reversed().stream()
+                .takeWhile(term -> term.end() == null || nowMillis - term.end().atMillis() < FAILURE_SHOWN_MILLIS)
+                .filter(term -> state.member(group, term.memberId())
+                        .flatMap(member -> member.spec().metadata(FAILED_TOKEN))
+                        .equals(Optional.of(Long.toString(term.token()))))
+                .findFirst()
+                .map(term -> problem(
+                        LEAD,
+                        WARNING,
+                        "LeaderWorkFailed",
+                        "the leader's work has failed in the application of " + term.memberId() + ", with token "
+                                + term.token(),
+                        term.incarnation(),
+                        term.end() == null ? changedAtMillis() : term.end().atMillis()));
     }
 
     private long termBeganMillis() {

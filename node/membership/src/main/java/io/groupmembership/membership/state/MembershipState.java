@@ -353,7 +353,8 @@ public final class MembershipState {
                     outlasts && own.get().revocation() != null,
                     null,
                     shards,
-                    !leads && shards.capacity() == 0 && shards.recalled().isEmpty() && nextInLine(key) != incarnation);
+                    !leads && shards.capacity() == 0 && shards.recalled().isEmpty() && nextInLine(key) != incarnation,
+                    own.get().isTerminating());
         }
         long successor = listed.map(Member::incarnation)
                 .filter(other -> other > incarnation)

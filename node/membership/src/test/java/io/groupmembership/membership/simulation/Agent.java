@@ -22,6 +22,7 @@ import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.Commands;
+import io.groupmembership.sidecar.rules.Jobs;
 import io.groupmembership.sidecar.rules.Joining;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.Life;
@@ -30,6 +31,7 @@ import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.PerShard;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.Shutdown;
 import io.groupmembership.sidecar.rules.Signal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,8 +83,11 @@ class Agent extends Client implements Life.Links, Remarks {
     /** The open requests of the local API. Each answers if it can, and returns whether it is over. */
     private final List<BooleanSupplier> requests = new ArrayList<>();
 
-    /** Whether the commands of its shards exit at once, for good. */
+    /** Whether the work of its shards fails at once, for good. */
     boolean isBroken;
+
+    /** Whether its command has got SIGTERM, and goes on running. */
+    boolean shutsDown;
 
     private long dueNanos = Long.MAX_VALUE;
     private boolean healthy = true;
@@ -171,6 +176,21 @@ class Agent extends Client implements Life.Links, Remarks {
             }
 
             @Override
+            protected Jobs jobs(AgentState agent) {
+                return rules.jobs(Agent.this, agent);
+            }
+
+            @Override
+            protected Shutdown shutdown(AgentState agent) {
+                return new Shutdown(agent) {
+                    @Override
+                    public boolean begin() {
+                        return (simulation.hasJobs || (isCurrent && !isReleased)) && super.begin();
+                    }
+                };
+            }
+
+            @Override
             protected Lending lending() {
                 return lending;
             }
@@ -182,6 +202,10 @@ class Agent extends Client implements Life.Links, Remarks {
         List<Application.Kind> kinds = List.of(Application.Kind.values());
         if (options.isPod() && options.whileLeader().isPresent()) {
             applications.add(new PodLauncher(simulation, this));
+        } else if (simulation.hasJobs && !options.hasDeadlines()) {
+            for (int i = 0; i < 3; i++) {
+                applications.add(new JobWorker(simulation, this));
+            }
         } else if (!options.hasDeadlines()) {
             applications.add(new Application(simulation, this, kinds.get(random.nextInt(3)), true));
         }
@@ -529,8 +553,8 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     void breakShards() {
-        isBroken = options.perShard().isPresent();
-        launchers.stream().filter(_ -> isBroken).toList().forEach(Launcher::crash);
+        isBroken = !workers.isEmpty();
+        launchers.stream().filter(_ -> options.perShard().isPresent()).toList().forEach(Launcher::crash);
     }
 
     // ---- the end

@@ -59,7 +59,7 @@ record AgentOptions(
                 new StopMethod(
                         StopSignal.TERM,
                         false,
-                        whileLeader || perShard ? grace : Duration.ZERO,
+                        whileLeader || perShard || simulation.hasJobs ? grace : Duration.ZERO,
                         Optional.empty(),
                         false),
                 Optional.of(TIMING).filter(_ -> isChecked));

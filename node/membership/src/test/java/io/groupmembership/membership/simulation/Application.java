@@ -28,10 +28,10 @@ class Application extends Actor implements Leader {
 
     private final Simulation simulation;
     private final World world;
-    private String reader = Promises.UNNAMED;
+    String reader = Promises.UNNAMED;
     private Readers.@Nullable Reader stream;
-    private long token;
-    private long untilNanos;
+    long token;
+    long untilNanos;
     private long lastArrivalNanos;
     private Readers.@Nullable Answer asMember;
 
@@ -76,6 +76,10 @@ class Application extends Actor implements Leader {
     @Override
     void die() {
         super.die();
+        disconnect();
+    }
+
+    private void disconnect() {
         Readers.Reader closed = stream;
         stream = null;
         if (closed != null) {
@@ -120,11 +124,31 @@ class Application extends Actor implements Leader {
     }
 
     private void watch() {
-        int life = life();
         reader = Long.toString(world.random.nextLong());
+        connect();
+    }
+
+    Readers.Work work() {
+        return Readers.Work.UNKNOWN;
+    }
+
+    boolean isConnected() {
+        return stream != null;
+    }
+
+    /** Its stream breaks, and it opens another one with the same name. */
+    void reconnect() {
+        if (isConnected()) {
+            disconnect();
+            world.timer(this, world.now() + world.between(World.MILLI, 2 * World.SECOND), this::connect);
+        }
+    }
+
+    private void connect() {
+        int life = life();
         agent.tellIn(world.delay(), state -> {
             if (life == life()) {
-                Readers.Reader opened = state.readers().open(reader, agent.startedNanos());
+                Readers.Reader opened = state.readers().open(reader, agent.startedNanos(), work());
                 stream = opened;
                 agent.hold(() -> {
                     opened.news(isLauncher()).ifPresent(answer -> send(life, answer));

@@ -49,6 +49,10 @@ record Fault(Kind kind, long atMillis, long seed) {
             case CRASH_SUSPECTING -> ofNodes.crashWhoeverSuspects();
             case STOP_LEADER_OF_CUT -> ofNodes.stopLeaderWithCut();
             case APPLICATIONS -> simulation.hasApplications = true;
+            case JOBS -> simulation.hasJobs = true;
+            case RECONNECT_APPLICATION -> ofLeaders.reconnectApplication();
+            case SLOW_SHUTDOWN -> ofLeaders.shutDownSlowly();
+
             case COMMANDS -> simulation.hasCommands = true;
             case CURRENT_AGENTS -> {} // read from the plan, because it sets the nodes' timing
             case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
@@ -161,6 +165,11 @@ record Fault(Kind kind, long atMillis, long seed) {
         FORCED_RECOVERY,
         RESTORE,
         COMMANDS,
+        /** Applications have several workers that share a named job, and have a grace time. */
+        JOBS,
+        RECONNECT_APPLICATION,
+        SLOW_SHUTDOWN,
+
         FAIL_CHECK,
         CURRENT_AGENTS,
         BRIEFLY_SILENCE_MEMBER,

@@ -133,6 +133,9 @@ final class LeadChecks {
                 continue;
             }
             boolean unready = member.get().eligibility().unready();
+            if (agent.shutsDown && !unready) {
+                throw new Violation("traffic: " + agent.name() + " shuts down, but is listed as ready");
+            }
             if (agent.options.check().isPresent()
                     && unready == agent.state.application().isPassing()) {
                 throw new Violation("readiness: the view of " + agent.name() + " contradicts its check");

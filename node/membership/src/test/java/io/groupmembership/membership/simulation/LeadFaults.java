@@ -177,6 +177,22 @@ final class LeadFaults extends Faults {
         });
     }
 
+    void reconnectApplication() {
+        anApplication(application -> application.take(false, application::reconnect));
+    }
+
+    /** The command gets SIGTERM and stops its work, but never exits. */
+    void shutDownSlowly() {
+        anAgent(agent -> {
+            if (agent.options.hasCommand() && !agent.options.hasDeadlines() && agent.applicationRuns()) {
+                world.tell(() -> agent.name() + " shuts down slowly");
+                agent.shutsDown = true;
+                agent.tellIn(0, state -> state.shutdown().begin());
+                later(mostly(World.MILLI, 10 * World.SECOND), agent::endApplication);
+            }
+        });
+    }
+
     void acknowledgeUnasked() {
         anApplication(application -> application.take(false, application::acknowledgeUnasked));
     }

@@ -29,6 +29,7 @@ import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.AgentParts;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Jobs;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.Remarks;
@@ -142,6 +143,10 @@ class Parts implements SimulatedState.Mutation {
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
         return new AgentState(settings, parts, output::say, output, nowNanos);
+    }
+
+    Jobs jobs(Agent agent, AgentState state) {
+        return new Jobs(state);
     }
 
     OwnLease ownLease() {

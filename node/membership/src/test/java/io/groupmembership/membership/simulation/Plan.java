@@ -137,6 +137,24 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return withShards(random.nextInt(10) == 0 ? ofSeats(seed) : ofLead(seed), random);
     }
 
+    /** Like {@link #ofLead} or {@link #ofShards}, with named jobs, slow stops and slow shutdowns. */
+    static Plan ofJobs(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 7 * ANOTHER_STREAM);
+        Plan usual = random.nextInt(3) == 0 ? withShards(ofLead(seed), random) : ofLead(seed);
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.add(1, new Fault(Fault.Kind.JOBS, 0, 0));
+        List<Fault.Kind> kinds = List.of(
+                Fault.Kind.RECONNECT_APPLICATION,
+                Fault.Kind.RECONNECT_APPLICATION,
+                Fault.Kind.SLOW_SHUTDOWN,
+                Fault.Kind.BREAK_MACHINE);
+        for (int i = random.nextInt(2, 8); i > 0; i--) {
+            faults.add(new Fault(
+                    kinds.get(random.nextInt(kinds.size())), random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
+        }
+        return usual.with(faults);
+    }
+
     private static Plan withShards(Plan usual, SplittableRandom random) {
         List<Fault> faults = new ArrayList<>(usual.faults);
         faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);

@@ -45,7 +45,8 @@ final class ShardFaults extends Faults {
                 Plan.FAULTS_MILLIS * World.MILLI + 25 * World.SECOND,
                 () -> admin(FormatLevel.SEAT_MOVES.raisingCommand()));
         simulation.agents().stream()
-                .filter(agent -> agent.alive && agent.options.perShard().isPresent() && chance(0.7))
+                .filter(agent ->
+                        agent.alive && (agent.options.perShard().isPresent() || simulation.hasJobs) && chance(0.7))
                 .forEach(agent -> {
                     world.tell(() -> "no command of a shard works on " + agent.name() + " any more");
                     agent.breakShards();

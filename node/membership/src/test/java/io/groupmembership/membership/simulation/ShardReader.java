@@ -3,13 +3,16 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.rules.OwnShards;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** An application that asks the local API for shards. It starts a shard only when all earlier stops have ended. */
 final class ShardReader extends ShardWorker {
@@ -19,6 +22,11 @@ final class ShardReader extends ShardWorker {
     private String reader = "";
     private Ownership.Answer latest = new Ownership.Answer(-1, 0, List.of(), 0);
     private long done;
+
+    private long polledNanos;
+
+    /** Until when it may take to stop each shard, provided that the lease is renewed. */
+    private final Map<Grant, Long> graceEndsNanos = new HashMap<>();
 
     ShardReader(Simulation simulation, Agent agent, int capacity, boolean acknowledges) {
         super(simulation, agent, capacity);
@@ -54,6 +62,7 @@ final class ShardReader extends ShardWorker {
     }
 
     private void poll() {
+        polledNanos = clock.at(world.now());
         ask(
                 world.delay(),
                 latest.version(),
@@ -63,10 +72,15 @@ final class ShardReader extends ShardWorker {
     private void ask(long nanos, long after, Consumer<Ownership.Answer> reply) {
         String name = reader;
         long version = done;
+        Set<Integer> failing = latest.shards().stream()
+                .filter(_ -> agent.isBroken)
+                .map(Grant::shard)
+                .collect(Collectors.toSet());
         int life = life();
         OptionalLong started = agent.startedNanos();
         agent.tellIn(nanos, state -> {
             OwnShards.Poll poll = state.shards().ask(name, capacity, after, version, started);
+            state.shards().reportFailing(name, failing);
             if (life == life()) {
                 open.add(poll);
             } else {
@@ -82,14 +96,34 @@ final class ShardReader extends ShardWorker {
 
     private void receive(Ownership.Answer answer) {
         latest = answer;
+        if (simulation.hasJobs) {
+            useGrace(answer);
+        }
         for (Grant grant : work.keySet()) {
             if (!answer.shards().contains(grant) && stopping.add(grant)) {
-                long stopNanos = world.between(0, world.chance(0.7) ? World.MILLI : 2 * World.SECOND);
+                long stopNanos = world.between(
+                        0,
+                        world.chance(0.7)
+                                ? World.MILLI
+                                : (simulation.hasJobs && !simulation.isCalm() ? 7 : 2) * World.SECOND);
                 world.timer(this, world.now() + stopNanos, () -> stopped(grant));
             }
         }
         follow();
         poll();
+    }
+
+    private void useGrace(Ownership.Answer answer) {
+        answer.shards()
+                .forEach(grant -> graceEndsNanos.put(
+                        grant, polledNanos + agent.options.stop().grace().toNanos()));
+        work.replaceAll((grant, one) -> isWorking(one)
+                ? new Work(
+                        one.count(),
+                        Math.max(
+                                one.untilNanos(),
+                                Math.min(answer.untilNanos(), graceEndsNanos.getOrDefault(grant, Long.MIN_VALUE))))
+                : one);
     }
 
     private void stopped(Grant grant) {
@@ -105,7 +139,7 @@ final class ShardReader extends ShardWorker {
 
     private void follow() {
         for (Grant grant : latest.shards()) {
-            if (stopping.isEmpty() || work.containsKey(grant)) {
+            if (!agent.isBroken && (stopping.isEmpty() || work.containsKey(grant))) {
                 begin(grant, latest.count(), latest.untilNanos());
             }
         }

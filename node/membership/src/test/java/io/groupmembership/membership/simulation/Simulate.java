@@ -23,6 +23,7 @@ public final class Simulate {
             Plan::of,
             Plan::ofLead,
             Plan::ofCommands,
+            Plan::ofJobs,
             Plan::ofSeats,
             Plan::ofShards,
             Plan::ofMixed,
@@ -60,6 +61,7 @@ public final class Simulate {
                         case "membership" -> List.of(Plan::of);
                         case "lead" -> List.of(Plan::ofLead);
                         case "commands" -> List.of(Plan::ofCommands);
+                        case "jobs" -> List.of(Plan::ofJobs);
                         case "seats" -> List.of(Plan::ofSeats);
                         case "shards" -> List.of(Plan::ofShards);
                         case "mixed" -> List.of(Plan::ofMixed);
@@ -69,7 +71,7 @@ public final class Simulate {
                         case "liveness" -> List.of(Plan::ofLiveness);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, seats, shards, mixed, agents, choices, outlast or liveness");
+                                    "--only must be membership, lead, commands, jobs, seats, shards, mixed, agents, choices, outlast or liveness");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -67,6 +67,8 @@ final class Simulation {
     /** Whether those applications may have checks, and may run only on the leader. */
     boolean hasCommands;
 
+    boolean hasJobs;
+
     /** Whether those applications ask for shards. */
     boolean hasShards;
 

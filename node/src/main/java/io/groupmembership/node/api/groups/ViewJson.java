@@ -87,6 +87,9 @@ public final class ViewJson {
             if (member.spec().runsWhileLeader() || member.spec().standsBy()) {
                 json.writeBooleanField("standby", true);
             }
+            if (!member.spec().hasAddress()) {
+                json.writeBooleanField("hasAddress", false);
+            }
             json.writeObjectFieldStart("metadata");
             for (Map.Entry<String, String> entry : member.spec().metadata().entrySet()) {
                 json.writeStringField(entry.getKey(), entry.getValue());

@@ -1,6 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.availability.Diagnosis;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Validates a request to change a member before it is proposed. */
 final class AmendValidation {
@@ -59,7 +61,17 @@ final class AmendValidation {
         return amendments;
     }
 
-    /** This mark is the only change that a pod's metadata allows. */
+    /** Records the token in the metadata, which nodes of all releases store. */
+    static Amendment markedAsFailed(AmendRequest request, long token, Map<String, String> metadata) {
+        if (token < 1 || !request.equals(new AmendRequest(null, null, null, null, null, null, token))) {
+            throw Problems.invalidField("failedToken", "must be 1 or more, and the only field");
+        }
+        Map<String, @Nullable String> marked = new HashMap<>(metadata);
+        marked.put(Diagnosis.FAILED_TOKEN, Long.toString(token));
+        return new Amendment.Described(MetadataRules.check("metadata", marked));
+    }
+
+    /** A request may replace a pod's metadata only to add this mark. */
     private static Map<String, String> markedAsTerminating(Map<String, String> current, Map<String, ?> requested) {
         Map<String, String> marked = new HashMap<>(current);
         marked.put(PodRun.TERMINATING, "true");

@@ -7,11 +7,13 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.access.OutageRule;
+import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.Incarnations;
 import io.groupmembership.node.http.OutageAccess;
+import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.plans.Successors;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
@@ -20,13 +22,16 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Carries out requests to change a member in place. */
 @ApplicationScoped
 class Amendments {
+    private final Reads reads;
     private final Writes writes;
     private final Handovers handovers;
     private final OldAgentHandovers oldAgents;
@@ -34,6 +39,7 @@ class Amendments {
     private final Successors successors;
 
     Amendments(
+            Reads reads,
             Writes writes,
             Handovers handovers,
             OldAgentHandovers oldAgents,
@@ -41,6 +47,7 @@ class Amendments {
             Successors successors) {
         this.successors = successors;
         this.outage = outage;
+        this.reads = reads;
         this.writes = writes;
         this.handovers = handovers;
         this.oldAgents = oldAgents;
@@ -51,6 +58,14 @@ class Amendments {
         OptionalLong incarnation = Incarnations.parse(http, "incarnation");
         AmendRequest request = CollectedBody.json(http, AmendRequest.class);
         outage.confirm(http, OutageRule.onlyGivesUp(request));
+        Long failedToken = request.failedToken();
+        if (failedToken != null) {
+            return recordFailure(
+                    group,
+                    memberId,
+                    incarnation,
+                    metadata -> AmendValidation.markedAsFailed(request, failedToken, metadata));
+        }
         List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
         // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
@@ -73,6 +88,20 @@ class Amendments {
             result = propose(key, amend);
         }
         return result.thenApply(done -> response(amend, done));
+    }
+
+    /** Reads the latest metadata first, because the amendment replaces all of it. */
+    private CompletableFuture<AmendResponse> recordFailure(
+            GroupKey group, String memberId, OptionalLong incarnation, Function<Map<String, String>, Amendment> mark) {
+        if (incarnation.isEmpty()) {
+            throw Problems.invalidParameter("incarnation", "is required with failedToken");
+        }
+        return reads.readLatest(state -> state.member(group, memberId)).thenCompose(member -> {
+            Amendment marked =
+                    mark.apply(member.map(one -> one.spec().metadata()).orElse(Map.of()));
+            Command.Amend amend = new Command.Amend(group, memberId, incarnation, List.of(marked));
+            return propose(Optional.empty(), amend).thenApply(done -> response(amend, done));
+        });
     }
 
     /** The change of a kept member asks for the level at which it outlasts a crash, but works without it too. */

@@ -53,6 +53,8 @@ final class FieldDescriptions {
             Map.entry(
                     "Member",
                     Map.of(
+                            "hasAddress",
+                            "false if the member gave no address, so that `address` is that of its agent; otherwise absent",
                             "hasAgent",
                             "whether it has an agent, and so is always fenced before it is removed",
                             "fenced",
@@ -72,6 +74,8 @@ final class FieldDescriptions {
                     Map.of(
                             "drained",
                             "true: it gets no more work and can't lead",
+                            "failedToken",
+                            "sent alone, by the member itself: its work as the leader has failed with this token",
                             "keep",
                             "only with drained true: every member with this id joins drained, until a drain is undone. The member may be absent: the answer then has incarnation 0",
                             "ready",

@@ -50,6 +50,7 @@ public final class FieldLimits {
                         .setAdditionalPropertiesSchema(OASFactory.createSchema().booleanSchema(false)));
         join(in(schemas, "JoinRequest"));
         in(schemas, "AmendRequest").setMinProperties(1);
+        in(in(schemas, "AmendRequest").getProperties(), "failedToken").setMinimum(BigDecimal.ONE);
         metadata(in(in(schemas, "AmendRequest").getProperties(), "metadata"));
         in(in(schemas, "AmendRequest").getProperties(), "token").setMinimum(BigDecimal.ONE);
         list(in(schemas, "BatchJoinRequest"), Limits.BATCH_MEMBERS);

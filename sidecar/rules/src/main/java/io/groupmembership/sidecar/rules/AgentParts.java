@@ -65,6 +65,14 @@ public class AgentParts {
         return new LateGoodbyes(agent);
     }
 
+    protected Jobs jobs(AgentState agent) {
+        return new Jobs(agent);
+    }
+
+    protected Shutdown shutdown(AgentState agent) {
+        return new Shutdown(agent);
+    }
+
     protected Lending lending() {
         return new Lending();
     }

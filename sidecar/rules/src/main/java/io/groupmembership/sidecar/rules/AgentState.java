@@ -45,6 +45,7 @@ public class AgentState {
     private final Trial trial;
     private final LateGoodbyes goodbyes;
     private final OwnAvailability availability;
+    private final Shutdown shutdown;
 
     private MemberState state = MemberState.JOINING;
     private final Deque<Change> recent = new ArrayDeque<>(List.of(new Change(0, state, 0)));
@@ -90,6 +91,7 @@ public class AgentState {
         trial = new Trial(this);
         goodbyes = parts.goodbyes(this);
         availability = new OwnAvailability(this);
+        shutdown = parts.shutdown(this);
     }
 
     // ---- time
@@ -107,6 +109,7 @@ public class AgentState {
         renewLease();
         life.guard();
         podApplication.guard();
+        shutdown.guard();
     }
 
     private void renewLease() {
@@ -179,6 +182,10 @@ public class AgentState {
 
     public OwnAvailability availability() {
         return availability;
+    }
+
+    public Shutdown shutdown() {
+        return shutdown;
     }
 
     /** The lead of the present incarnation. */
@@ -317,6 +324,9 @@ public class AgentState {
             drained = own.drained();
             listed(own.outlasts(), own.revoked());
             candidacy.listed(drained || lease.isRevoked(), own.ready(), own.order());
+            if (own.terminating()) {
+                shutdown.podIsTerminating();
+            }
             if (own.yields()) {
                 candidacy.resign(own.order(), agenda.now());
             }

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.StopTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -136,6 +137,7 @@ public final class ApplicationState {
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
     Duration grace() {
         return failedToken == agent.candidacy().token()
+                        || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes)
                 ? Duration.ZERO
                 : settings.stop().grace();
     }
@@ -219,6 +221,10 @@ public final class ApplicationState {
 
     /** Whether the member should get work. */
     public boolean serves() {
+        return isReady() && !agent.shutdown().hasBegun();
+    }
+
+    private boolean isReady() {
         return agent.now().state() == MemberState.MEMBER
                 && !agent.isDrained()
                 && agent.candidacy().serves()
@@ -228,6 +234,6 @@ public final class ApplicationState {
     /** Whether the member should get the leader's work. */
     public boolean servesAsLeader() {
         agent.availability().askedAboutLead();
-        return serves() && term() != 0;
+        return isReady() && term() != 0;
     }
 }

@@ -74,6 +74,10 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
 
     /** Looks after all runs before each start, so that many starts delay no deadline. */
     public final Optional<Order> next() {
+        if (agent.shutdown().releaseSignal()) {
+            handle(Signal.TERM);
+            agent.agenda.changed();
+        }
         Optional<Errand.End> end = agent.life().ending();
         if (end.isPresent() && exitCode.isEmpty()) {
             agent.remarks.say(end.get().message());
@@ -117,7 +121,9 @@ public sealed class Commands permits WhileMember, WhileLeader, PerShard {
 
     public final void signalled(Signal signal) {
         mustExitSoon |= signal == Signal.TERM || signal == Signal.INT;
-        handle(signal);
+        if (signal != Signal.TERM || runs.isEmpty() || !agent.shutdown().begin()) {
+            handle(signal);
+        }
         agent.agenda.changed();
     }
 

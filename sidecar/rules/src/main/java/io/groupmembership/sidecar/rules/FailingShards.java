@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps track of the shards whose commands end early. The pause before the next start doubles each time. After three
- * ends with an error in a row, a shard is failing, until a run has lasted or succeeded.
+ * ends with an error in a row, a shard is failing, until a run has lasted or succeeded. An application that
+ * takes shards through the local API says itself which of them are failing.
  *
  * <p>A member that avoids failing shards goes on reporting them after they have moved, so that they don't come back at
  * once. That absence doubles too, in case the fault lasts.
@@ -31,12 +33,14 @@ final class FailingShards {
     }
 
     private final AgentState agent;
+    private final BooleanSupplier avoidsFailing;
     private final Map<Integer, Trouble> troubles = new TreeMap<>();
     private OptionalLong absenceEndsNanos = OptionalLong.empty();
     private int absences;
     private int count;
 
-    FailingShards(AgentState agent) {
+    FailingShards(AgentState agent, BooleanSupplier avoidsFailing) {
+        this.avoidsFailing = avoidsFailing;
         this.agent = agent;
     }
 
@@ -64,13 +68,21 @@ final class FailingShards {
         }
     }
 
+    /** Records which of the member's shards are failing, according to its application. */
+    void reported(Set<Integer> held, Set<Integer> failing) {
+        troubles.keySet().removeIf(held::contains);
+        failing.stream()
+                .filter(held::contains)
+                .forEach(shard -> troubles.put(shard, new Trouble(0, ERRORS_TO_FAIL, ShardFailure.NO_EXIT_CODE, 0)));
+    }
+
     /** The member has these shards now, of so many. Returns what the nodes should know. */
     List<ShardFailure> follow(Set<Integer> held, int newCount) {
         if (newCount != count) {
             count = newCount;
             troubles.clear();
         }
-        boolean avoids = agent.settings.movesFailing();
+        boolean avoids = avoidsFailing.getAsBoolean();
         troubles.entrySet()
                 .removeIf(one -> !held.contains(one.getKey())
                         && !(avoids && one.getValue().isFailing()));

@@ -59,7 +59,8 @@ public record GroupEvent(
                     own.yields(),
                     own.outlasts(),
                     own.revoked(),
-                    own.idle());
+                    own.idle(),
+                    own.terminating());
         }
         Boolean wasDrained = own.wasDrained();
         return wasDrained == null ? null : new Lead(wasDrained, false, 0);
@@ -76,9 +77,10 @@ public record GroupEvent(
             boolean yields,
             boolean outlasts,
             boolean revoked,
-            boolean idle) {
+            boolean idle,
+            boolean terminating) {
         public Lead(boolean drained, boolean ready, long order) {
-            this(drained, ready, order, false, false, false, false);
+            this(drained, ready, order, false, false, false, false, false);
         }
     }
 }

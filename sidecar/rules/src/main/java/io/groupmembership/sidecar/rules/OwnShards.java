@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class OwnShards {
     private final Lane lane;
     private final Backoff backoff;
     private final Repeated<Report> reports;
+    private final FailingShards failing;
     private Ownership ownership = new Ownership(0);
     private boolean wasAsked;
     private Runnable whenFirstAsked = () -> {};
@@ -43,6 +45,7 @@ public final class OwnShards {
         lane = new Lane(agent.agenda);
         backoff = Backoff.ofRequests(agent.parts.random());
         reports = new Repeated<>(agent, this::report);
+        failing = new FailingShards(agent, () -> true);
         ownership.end();
     }
 
@@ -188,6 +191,17 @@ public final class OwnShards {
         return poll;
     }
 
+    /** The reader says which of its shards keep failing. Call this with each of its requests. */
+    public void reportFailing(String reader, Set<Integer> shards) {
+        ownership.shardsOf(reader).filter(_ -> hasList()).ifPresent(grants -> {
+            Set<Integer> held = shards.isEmpty() && failures.isEmpty()
+                    ? Set.of()
+                    : grants.stream().map(Grant::shard).collect(Collectors.toSet());
+            failing.reported(held, shards);
+            fail(failing.follow(held, ownership.list().count()));
+        });
+    }
+
     private int limited(int capacity) {
         return Math.min(capacity, agent.settings.maxShards());
     }
@@ -225,6 +239,7 @@ public final class OwnShards {
             }
             open.remove(this);
             agent.goodbyes().promise();
+            asked.prolong(reader, endsNanos, agent.application().grace().toNanos(), nowNanos);
             return Optional.of(asked.answer(reader, endsNanos, nowNanos));
         }
 

@@ -31,7 +31,7 @@ public final class PerShard extends Commands {
 
     PerShard(AgentState agent) {
         super(agent);
-        failing = new FailingShards(agent);
+        failing = new FailingShards(agent, agent.settings::movesFailing);
     }
 
     @Override

@@ -39,9 +39,25 @@ public final class Readers {
         }
     }
 
+    /**
+     * What a named reader does with the lead.
+     *
+     * @param job present if only one reader with this job may lead at a time
+     * @param wantsGrace whether a handover waits for its acknowledgement for the grace time
+     */
+    public record Work(Optional<String> job, boolean wantsGrace) {
+        public static final Work UNKNOWN = new Work(Optional.empty(), false);
+    }
+
     final Lending lending;
 
     private final AgentState agent;
+    private final Jobs jobs;
+
+    /** The last token whose readers have got a grace time. A reader that reconnects does not get another one. */
+    private long graceToken;
+
+    private long workStopsByNanos;
 
     /** The latest stream of each named reader, while it is open. */
     private final Map<String, Reader> connected = new HashMap<>();
@@ -49,6 +65,7 @@ public final class Readers {
     Readers(AgentState agent) {
         this.agent = agent;
         this.lending = agent.parts.lending();
+        this.jobs = agent.parts.jobs(agent);
     }
 
     /**
@@ -58,8 +75,12 @@ public final class Readers {
      * @param startedNanos when the reader's run of the application started, by the boot clock
      */
     public Reader open(String name, OptionalLong startedNanos) {
+        return open(name, startedNanos, Work.UNKNOWN);
+    }
+
+    public Reader open(String name, OptionalLong startedNanos, Work work) {
         agent.availability().askedAboutLead();
-        Reader reader = new Reader(name, startedNanos);
+        Reader reader = new Reader(name, startedNanos, work);
         if (!name.equals(Promises.UNNAMED)) {
             end(connected.put(name, reader));
             if (agent.settings.launchers() > 0) {
@@ -153,12 +174,14 @@ public final class Readers {
     public final class Reader {
         private final String name;
         private final OptionalLong startedNanos;
+        private final Work work;
         private boolean ended;
         private boolean belongsToLauncher;
         private List<?> told = List.of();
         private OptionalLong graceEndsNanos = OptionalLong.empty();
 
-        private Reader(String name, OptionalLong startedNanos) {
+        private Reader(String name, OptionalLong startedNanos, Work work) {
+            this.work = work;
             this.name = name;
             this.startedNanos = startedNanos;
         }
@@ -196,8 +219,11 @@ public final class Readers {
             }
             Self self = agent.now();
             agent.goodbyes().promise();
-            if (self.leads()) {
-                agent.candidacy().promise(name, agent.leaseEnd().orElseThrow(), self.atNanos());
+            if (self.leads() && !promiseLead()) {
+                self = self.withoutLead();
+            }
+            if (work.wantsGrace) {
+                holdForWork(self);
             }
             // before the receipt, because a longer promise has another one
             OptionalLong killAtNanos = isLauncher ? holdForGrace(self, time) : OptionalLong.empty();
@@ -205,6 +231,30 @@ public final class Readers {
                     ? OptionalLong.empty()
                     : agent.candidacy().toAcknowledge(name, self.atNanos());
             return Optional.of(new Answer(self, receipt, time, killAtNanos));
+        }
+
+        /** Returns false if another reader has the job. */
+        private boolean promiseLead() {
+            long untilNanos = agent.leaseEnd().orElseThrow();
+            if (work.job.isPresent()) {
+                return jobs.grant(work.job.get(), name, untilNanos);
+            }
+            agent.candidacy().promise(name, untilNanos, agent.agenda.now());
+            return true;
+        }
+
+        /** Holds a retired token for the grace time, as far as the lease reaches. */
+        private void holdForWork(Self self) {
+            if (agent.candidacy().toAcknowledge(name, self.atNanos()).isEmpty()) {
+                return;
+            }
+            if (graceToken != self.token()) {
+                graceToken = self.token();
+                workStopsByNanos = agent.agenda.after(agent.application().grace());
+            }
+            agent.leaseEnd()
+                    .ifPresent(endNanos ->
+                            agent.candidacy().prolong(name, Math.min(endNanos, workStopsByNanos), self.atNanos()));
         }
 
         private OptionalLong holdForGrace(Self self, StopTime time) {

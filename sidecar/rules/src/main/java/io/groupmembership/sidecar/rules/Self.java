@@ -35,6 +35,11 @@ public record Self(
         return new Self(held ? MemberState.JOINING : state, instance, 0, 0, false, 0, null, null, atNanos);
     }
 
+    /** The same for a reader whose job runs in another process. */
+    Self withoutLead() {
+        return new Self(state, instance, incarnation, token, false, view, leaseEndsNanos, heartbeatPath, atNanos);
+    }
+
     /** The rest of the lease; 0 if it has run out, null if there is none. */
     public @Nullable Long leaseRemainingMillis() {
         return leaseEndsNanos == null ? null : Math.max(0, leaseEndsNanos - atNanos) / NANOS_OF_MILLI;

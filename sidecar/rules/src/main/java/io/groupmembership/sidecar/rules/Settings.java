@@ -24,6 +24,11 @@ public interface Settings {
 
     boolean isPod();
 
+    /** Whether the user has published an address, at which the application gets requests. */
+    default boolean hasAddress() {
+        return false;
+    }
+
     int nodeCount();
 
     HeartbeatMode heartbeat();

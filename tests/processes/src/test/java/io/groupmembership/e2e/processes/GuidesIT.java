@@ -54,7 +54,7 @@ class GuidesIT {
     @Test
     void aPythonProgramLeadsAndOwnsShards() throws Exception {
         Path page = DOCS.resolve("python.md");
-        install(page, "python", Toolchains.pipSettings(), "worker.py");
+        install(directory, page, "python", Toolchains.pipSettings(), "worker.py");
 
         leadsAndStops(page, "snakes", "venv/bin/python worker.py");
         ManualFile.save(DOCS.resolve("shards.md"), "shards.py", directory);
@@ -64,7 +64,7 @@ class GuidesIT {
     @Test
     void aGoProgramKnowsWhetherItLeads() throws Exception {
         Path page = DOCS.resolve("go.md");
-        install(page, "go", Map.of(), "worker.go", "indexer/main.go");
+        install(directory, page, "go", Map.of(), "worker.go", "indexer/main.go");
         Toolchains.run(directory, "go", "build", "-o", "index", "./indexer");
 
         leadsAndStops(page, "gophers", "./worker");
@@ -72,7 +72,7 @@ class GuidesIT {
     }
 
     /** Saves the guide's programs, and installs the package from a release's file. That may take too long for a terminal. */
-    private static void install(Path page, String language, Map<String, String> settings, String... programs)
+    static void install(Path directory, Path page, String language, Map<String, String> settings, String... programs)
             throws Exception {
         for (String program : programs) {
             assertThat(Files.readAllLines(ManualFile.save(page, program, directory)))

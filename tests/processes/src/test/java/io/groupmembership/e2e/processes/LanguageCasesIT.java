@@ -35,7 +35,7 @@ class LanguageCasesIT extends Scenarios {
     private static final int MAX_STREAMS = 32;
 
     @ParameterizedTest
-    @EnumSource(names = {"LEAD", "SHARDS"})
+    @EnumSource(names = {"LEAD", "JOB", "SHARDS"})
     void javaHandsOverAsTheOthersDo(Kind kind) throws Exception {
         handOverAndBack(Language.JAVA, kind);
     }
@@ -168,6 +168,9 @@ class LanguageCasesIT extends Scenarios {
             ProbeProcess probe = probe(new Settings(language, Kind.LEAD, Manner.CLEAN), port);
 
             assertThat(probe.awaitStart(1)).isEqualTo(token);
+            assertThat(probe(new Settings(language, Kind.JOB, Manner.CLEAN), port)
+                            .awaitStart(1))
+                    .isEqualTo(token);
         } finally {
             for (Socket stream : streams) {
                 stream.close();
@@ -352,10 +355,10 @@ class LanguageCasesIT extends Scenarios {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PYTHON", "GO"})
+    @EnumSource
     void aFunctionThatCrashesIsCalledAgainWithItsToken(Language language) throws Exception {
         createGroup(ENDLESS);
-        ProbeProcess probe = join("a", language, Kind.LEAD, Manner.CRASHING).probe();
+        ProbeProcess probe = join("a", language, Kind.JOB, Manner.CRASHING).probe();
 
         assertThat(probe.awaitStart(2)).isEqualTo(probe.awaitStart(1));
         assertThat(probe.errors()).contains("the work has crashed");

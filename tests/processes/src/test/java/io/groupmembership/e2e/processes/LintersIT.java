@@ -18,7 +18,7 @@ class LintersIT {
     void ruffAndMypyFindNothing(@TempDir Path cache) throws Exception {
         Path tools = Toolchains.pythonTools().resolve("bin");
         String ruff = tools.resolve("ruff").toString();
-        String probe = Toolchains.PROBES.resolve("probe.py").toString();
+        String probe = Toolchains.PROBES.toString();
 
         Toolchains.run(Toolchains.PYTHON, ruff, "check", "--no-cache", "--config=pyproject.toml", ".", probe);
         Toolchains.run(

@@ -1,17 +1,22 @@
 package io.groupmembership.e2e.processes;
 
+import io.groupmembership.client.GroupWatch;
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.protocol.ShardHash;
 import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.View;
+import io.groupmembership.protocol.client.FakeAgent;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.protocol.client.Shards;
+import io.groupmembership.protocol.client.Term;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
 /**
  * The application of the scenarios, in Java. Its twins in Python and Go are in {@code tests/libraries}.
@@ -26,6 +31,10 @@ import java.util.concurrent.Semaphore;
  *   <li>{@code token SHARD} and {@code key KEY} print {@code = TOKEN}, which is 0 if there is none.
  *   <li>{@code hash COUNT KEY} prints {@code = SHARD}.
  *   <li>{@code view} prints {@code =} and the view, or {@code = error: MESSAGE}.
+ *   <li>{@code watch} prints {@code view} and the view from then on, for each one.
+ *   <li>{@code serving} prints {@code =} and the members that should get requests.
+ *   <li>{@code resign} resigns, and prints the token afterwards.
+ *   <li>{@code give} and {@code take} print {@code = TOKEN}. They need the group {@code fake}, which uses a fake agent.
  * </ul>
  */
 final class Probe implements Lease.Listener, Shards.Handler {
@@ -37,10 +46,14 @@ final class Probe implements Lease.Listener, Shards.Handler {
     }
 
     static void main(String[] arguments) throws IOException, InterruptedException {
-        MembershipClient client = MembershipClient.create();
+        FakeAgent fake = FakeAgent.start();
+        MembershipClient client = MembershipClient.builder()
+                .agent(arguments[3].equals("fake") ? fake.uri().toString() : null)
+                .build();
         Probe probe = new Probe(arguments[1]);
         AutoCloseable holder = switch (arguments[0]) {
             case "shards" -> Shards.of(client.agent().orElseThrow(), Integer.parseInt(arguments[2]), probe);
+            case "job" -> client.whileLeader("report", probe::work);
             case "lead" -> client.lease(probe);
             default -> client.lease();
         };
@@ -52,6 +65,26 @@ final class Probe implements Lease.Listener, Shards.Handler {
                 case "release" -> probe.released.release();
                 case "close" -> Thread.ofPlatform().daemon().start(() -> close(holder));
                 case "view" -> System.out.println("= " + view(client, arguments[3]));
+                case "serving" ->
+                    System.out.println("= "
+                            + client.view(arguments[3]).orElseThrow().members().stream()
+                                    .filter(Member::serves)
+                                    .map(Member::memberId)
+                                    .collect(Collectors.joining(" ")));
+                case "watch" ->
+                    GroupWatch.ofAgent(client.agent().orElseThrow())
+                            .onChange(view -> System.out.println("view " + text(view)));
+                case "resign" -> {
+                    ((Lease) holder).resign();
+                    System.out.println("= " + token(holder, "token", "0"));
+                }
+                case "give" ->
+                    System.out.println("= " + (holder instanceof Shards ? fake.giveShard(0) : fake.giveLead()));
+                case "take" -> {
+                    fake.takeShard(0);
+                    fake.takeLead();
+                    System.out.println("= 0");
+                }
                 case "hash" -> System.out.println("= " + ShardHash.shardOf(words[2], Integer.parseInt(words[1])));
                 default -> System.out.println("= " + token(holder, words[0], words[1]));
             }
@@ -76,12 +109,14 @@ final class Probe implements Lease.Listener, Shards.Handler {
     }
 
     private static String view(MembershipClient client, String group) throws InterruptedException {
-        View view;
         try {
-            view = client.view(group).orElseThrow();
+            return text(client.view(group).orElseThrow());
         } catch (IOException e) {
             return "error: " + e;
         }
+    }
+
+    private static String text(View view) {
         StringBuilder text = new StringBuilder("%s/%s %d %s"
                 .formatted(view.namespace(), view.group(), view.view(), Objects.toString(view.leader(), "-")));
         for (Member one : view.members()) {
@@ -97,6 +132,12 @@ final class Probe implements Lease.Listener, Shards.Handler {
         return text.toString();
     }
 
+    private void work(Term term) throws InterruptedException {
+        start(0, term.token());
+        term.sleep(Duration.ofDays(1));
+        stop(0);
+    }
+
     @Override
     public void gained(long token) {
         start(0, token);
@@ -110,6 +151,9 @@ final class Probe implements Lease.Listener, Shards.Handler {
     @Override
     public void start(int shard, long token) {
         System.out.println("start " + shard + " " + token);
+        if (manner.equals("crashing")) {
+            throw new IllegalStateException("the work has crashed");
+        }
     }
 
     @Override

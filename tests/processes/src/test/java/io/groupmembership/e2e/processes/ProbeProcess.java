@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A {@link Probe}, or its twin in another language, as a process. */
 final class ProbeProcess implements Started.Part {
@@ -28,6 +29,8 @@ final class ProbeProcess implements Started.Part {
     enum Kind {
         LEAD,
         SHARDS,
+        /** The lead, for a function with a named job. */
+        JOB,
         /** The lead, without a function or a listener. */
         TOKEN
     }
@@ -39,7 +42,7 @@ final class ProbeProcess implements Started.Part {
         HELD,
         /** Fails to stop. */
         FAILING,
-        /** Fails right after its start. Not in Java, which has callbacks instead of a function. */
+        /** Fails right after its start.  */
         CRASHING
     }
 
@@ -145,6 +148,12 @@ final class ProbeProcess implements Started.Part {
     /** Of the lead, or of shard 0; 0 if there is none. */
     long token() throws IOException {
         return Long.parseLong(ask("token 0"));
+    }
+
+    void signal(Signal signal) throws InterruptedException {
+        signal.to(Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .map(ProcessHandle::pid)
+                .toList());
     }
 
     String errors() throws IOException {

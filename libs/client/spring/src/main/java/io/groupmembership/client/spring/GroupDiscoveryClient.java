@@ -57,8 +57,7 @@ public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseabl
         GroupWatch watch = watches.computeIfAbsent(group, client::watch);
         try {
             // if all servers have failed, the watch has logged why
-            return watch.awaitView(watch.problem().isPresent() ? Duration.ZERO : FIRST_VIEW).members().stream()
-                    .filter(Member::serves)
+            return watch.serving(watch.awaitView(watch.problem().isPresent() ? Duration.ZERO : FIRST_VIEW)).stream()
                     .map(member -> instance(group, member))
                     .toList();
         } catch (TimeoutException e) {

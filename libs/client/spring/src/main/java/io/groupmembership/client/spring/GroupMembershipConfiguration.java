@@ -15,9 +15,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** Creates the client, {@link Leadership} and the health indicator: in a pod, or if nodes or an agent are set. */
+/**
+ * Creates the client and {@link Leadership}, even without a cluster, so that an application's tests can start. The health
+ * indicator exists only in a pod, or if nodes or an agent are set.
+ */
 @AutoConfiguration
-@Conditional(OnClusterKnown.class)
+@Conditional(OnClusterKnown.OrNotDisabled.class)
 @EnableConfigurationProperties(GroupDiscoveryProperties.class)
 public class GroupMembershipConfiguration {
     @Bean
@@ -39,6 +42,7 @@ public class GroupMembershipConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @Conditional(OnClusterKnown.class)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     static class Health {
         @Bean

@@ -9,8 +9,9 @@ import java.lang.annotation.Target;
 /**
  * Skips a method of a bean unless this application leads. It is meant for {@code @Scheduled} methods.
  *
- * <p>A planned handover waits for the running call, but only for the rest of the lease. A longer call is not interrupted,
- * and runs beside the next leader. Around a handover, a run may be missed or repeated.
+ * <p>A planned handover waits for the running call, but only for the rest of the lease, or for the agent's {@code
+ * --stop-grace}. A longer call is not interrupted, and runs beside the next leader.
+ * Around a handover, a run may be missed or repeated.
  *
  * <p>The method must return {@code void}, and must not be private, static or final. As with {@code @Transactional}, a
  * call from within the same bean is not checked.

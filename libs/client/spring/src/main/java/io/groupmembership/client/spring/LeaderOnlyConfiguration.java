@@ -1,6 +1,7 @@
 package io.groupmembership.client.spring;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
@@ -10,7 +11,8 @@ class LeaderOnlyConfiguration {
     private LeaderOnlyConfiguration() {}
 
     @Bean
-    static LeaderOnlyPostProcessor groupMembershipLeaderOnly(ObjectProvider<Leadership> leadership) {
-        return new LeaderOnlyPostProcessor(leadership);
+    static LeaderOnlyPostProcessor groupMembershipLeaderOnly(
+            ObjectProvider<Leadership> leadership, ConfigurableListableBeanFactory beans) {
+        return new LeaderOnlyPostProcessor(leadership, beans);
     }
 }

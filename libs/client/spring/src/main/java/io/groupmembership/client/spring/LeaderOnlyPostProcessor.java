@@ -3,6 +3,7 @@ package io.groupmembership.client.spring;
 import io.groupmembership.protocol.client.Lease;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,8 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -25,9 +28,11 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private static final Log LOG = LogFactory.getLog(LeaderOnly.class);
 
     private final ObjectProvider<Leadership> leadership;
+    private final ConfigurableListableBeanFactory beans;
     private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
-    LeaderOnlyPostProcessor(ObjectProvider<Leadership> leadership) {
+    LeaderOnlyPostProcessor(ObjectProvider<Leadership> leadership, ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
         this.leadership = leadership;
         advisor = new DefaultPointcutAdvisor(
                 new AnnotationMatchingPointcut(null, LeaderOnly.class, true), (MethodInterceptor) this::invoke);
@@ -44,13 +49,21 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         if (isEligible(type)) {
             ReflectionUtils.doWithMethods(
                     type,
-                    method -> check(type, method),
+                    method -> check(type, method, initMethods(name)),
                     method -> AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
         }
         return bean;
     }
 
-    private static void check(Class<?> type, Method method) {
+    private List<String> initMethods(String name) {
+        String[] names = beans.containsBeanDefinition(name)
+                        && beans.getMergedBeanDefinition(name) instanceof AbstractBeanDefinition definition
+                ? definition.getInitMethodNames()
+                : null;
+        return names == null ? List.of() : List.of(names);
+    }
+
+    private static void check(Class<?> type, Method method, List<String> initMethods) {
         int modifiers = method.getModifiers();
         String subject = "the @LeaderOnly method " + ClassUtils.getQualifiedMethodName(method);
         if (method.getReturnType() != void.class) {
@@ -63,6 +76,9 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         if (!samePackage && !Modifier.isPublic(modifiers) && !Modifier.isProtected(modifiers)) {
             throw new IllegalStateException(subject + " must be public or protected: its bean is in another package");
         }
+        StartupMethods.problem(type, method, initMethods)
+                .ifPresent(problem ->
+                        LOG.error(subject + " " + problem + ". Use an @EventListener for Leadership.Gained instead"));
     }
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {

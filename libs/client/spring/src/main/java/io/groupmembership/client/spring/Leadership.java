@@ -2,6 +2,7 @@ package io.groupmembership.client.spring;
 
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.protocol.client.Lease;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,18 @@ public final class Leadership implements SmartLifecycle {
         return lease().flatMap(Lease::leadership);
     }
 
+    /**
+     * Hands the lead on if this application has it, as {@link Lease#resign} does.
+     *
+     * @throws IOException if the agent has not confirmed it
+     */
+    public void resign() throws IOException {
+        Optional<Lease> present = lease();
+        if (present.isPresent()) {
+            present.get().resign();
+        }
+    }
+
     /** Synchronized with {@link #open}, because the first event may come before the lease is assigned. */
     synchronized Optional<Lease> lease() {
         return lease;
@@ -72,7 +85,8 @@ public final class Leadership implements SmartLifecycle {
 
     @Override
     public synchronized void start() {
-        if (client.agent().isEmpty()) {
+        // without a setting, the agent at the default port may be that of another member
+        if (client.agent().isEmpty() || !OnClusterKnown.holdsIn(context.getEnvironment())) {
             LOG.warn(
                     "this application never leads, because it knows no agent: start gm join with --listen, or set"
                             + " GM_AGENT or groupmembership.agent. If it is not a member, set groupmembership.leadership.enabled=false");

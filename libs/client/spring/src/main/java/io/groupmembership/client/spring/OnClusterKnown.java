@@ -15,12 +15,30 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 final class OnClusterKnown extends SpringBootCondition {
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        Environment environment = context.getEnvironment();
+        // ahead-of-time processing fixes the conditions on a build machine, which knows no cluster
+        return outcome(context.getEnvironment(), Boolean.getBoolean("spring.aot.processing"));
+    }
+
+    /** Matches unless the library is switched off. */
+    static final class OrNotDisabled extends SpringBootCondition {
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return outcome(context.getEnvironment(), true);
+        }
+    }
+
+    /** Asks again at run time. */
+    static boolean holdsIn(Environment environment) {
+        return outcome(environment, false).isMatch();
+    }
+
+    private static ConditionOutcome outcome(Environment environment, boolean isPresumed) {
         Binder binder = Binder.get(environment);
         // only a binder finds a YAML list
         List<String> servers = binder.bind("groupmembership.servers", Bindable.listOf(String.class))
                 .orElseGet(List::of);
-        boolean known = !servers.isEmpty()
+        boolean known = isPresumed
+                || !servers.isEmpty()
                 || binder.bind("groupmembership.agent", String.class).isBound()
                 || Stream.of("GM_SERVER", "GM_AGENT").anyMatch(name -> System.getenv(name) != null)
                 || CloudPlatform.KUBERNETES.isActive(environment);

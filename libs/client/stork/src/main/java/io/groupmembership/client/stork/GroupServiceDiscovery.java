@@ -61,8 +61,7 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
 
     private synchronized List<ServiceInstance> instances(View view) {
         Map<Long, ServiceInstance> before = instances;
-        instances = view.members().stream()
-                .filter(Member::serves)
+        instances = watch.serving(view).stream()
                 .collect(Collectors.toMap(
                         Member::incarnation, member -> kept(before.get(member.incarnation()), member)));
         return List.copyOf(instances.values());

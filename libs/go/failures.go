@@ -1,0 +1,44 @@
+package groupmembership
+
+import (
+	"sync"
+	"time"
+)
+
+const (
+	failureLimit  = 3
+	longestPause  = 30 * time.Second
+	recoveryTime  = 30 * time.Second
+	failureMemory = 5 * time.Minute
+)
+
+// failures counts how often work has failed in a row. Failures that are over five minutes apart are unrelated.
+type failures struct {
+	mu    sync.Mutex
+	count int
+	last  time.Time
+}
+
+// record returns the pause until the next attempt, and whether it is time to let another member try.
+func (f *failures) record(failed bool) (pause time.Duration, giveUp bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !failed || time.Since(f.last) > failureMemory {
+		f.count = 0
+	}
+	if failed {
+		f.count, f.last = f.count+1, time.Now()
+	}
+	return f.pause(), failed && f.count%failureLimit == 0
+}
+
+func (f *failures) pause() time.Duration {
+	return min(time.Second<<min(max(f.count-1, 0), 5), longestPause)
+}
+
+// persist reports whether the work keeps failing. That ends once an attempt has lasted.
+func (f *failures) persist() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.count >= failureLimit && time.Since(f.last) < f.pause()+recoveryTime
+}

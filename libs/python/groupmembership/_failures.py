@@ -1,0 +1,32 @@
+import time
+
+_LIMIT = 3
+_LONGEST_PAUSE_SECONDS = 30
+_RECOVERY_SECONDS = 30
+_MEMORY_SECONDS = 300
+
+
+class Failures:
+    """Counts how often work has failed in a row. Failures that are over five minutes apart are unrelated."""
+
+    def __init__(self) -> None:
+        self._count = 0
+        self._last = 0.0
+
+    def add(self) -> bool:
+        """Returns whether it is time to let another member try."""
+        now = time.monotonic()
+        self._count = self._count + 1 if now - self._last < _MEMORY_SECONDS else 1
+        self._last = now
+        return self._count % _LIMIT == 0
+
+    def reset(self) -> None:
+        self._count = 0
+
+    def pause(self) -> int:
+        """The seconds until the next attempt. They double with each failure."""
+        return min(1 << min(max(self._count - 1, 0), 5), _LONGEST_PAUSE_SECONDS)
+
+    def persist(self) -> bool:
+        """Whether the work keeps failing. That ends once an attempt has lasted."""
+        return self._count >= _LIMIT and time.monotonic() - self._last < self.pause() + _RECOVERY_SECONDS

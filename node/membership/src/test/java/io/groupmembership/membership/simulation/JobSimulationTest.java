@@ -1,0 +1,106 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.Jobs;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A named job runs once, a handover waits for the grace time, and a member that shuts down gives up its work. */
+class JobSimulationTest {
+    @Test
+    void nothingBreaks() throws InterruptedException {
+        assertThat(Seeds.assertNothingBreaks("jobs", Plan::ofJobs, 0, 100)).isGreaterThan(300);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("mutations")
+    void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
+        assertThat(Plan.seeds(0, 500)
+                        .mapToObj(seed -> Simulation.run(Plan.ofJobs(seed), mutation.parts())
+                                .violation())
+                        .flatMap(Optional::stream)
+                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+                .isTrue();
+    }
+
+    static List<LeadMutation> mutations() {
+        return List.of(
+                new LeadMutation("a job is free when its reader's stream breaks", "two workers", new Parts() {
+                    @Override
+                    Jobs jobs(Agent agent, AgentState state) {
+                        return new Jobs(state) {
+                            @Override
+                            protected boolean mayStillWork(String reader) {
+                                return super.mayStillWork(reader)
+                                        && agent.applications.stream()
+                                                .anyMatch(one -> one.reader.equals(reader) && one.isConnected());
+                            }
+                        };
+                    }
+                }),
+                new LeadMutation(
+                        "the lead gets no grace time",
+                        "two leaders",
+                        with(incarnation -> new Candidacy(incarnation, new Promises()) {
+                            @Override
+                            public boolean prolong(String reader, long untilNanos, long nowNanos) {
+                                return false;
+                            }
+                        })),
+                new LeadMutation(
+                        "a member that shuts down keeps an unused lead",
+                        "no leader",
+                        with(incarnation -> new Candidacy(incarnation, new Promises()) {
+                            @Override
+                            public boolean retireIfUnused(long nowNanos) {
+                                return false;
+                            }
+                        })),
+                new LeadMutation(
+                        "a member that shuts down stays ready",
+                        "traffic",
+                        with(incarnation -> new Candidacy(incarnation, new Promises()) {
+                            @Override
+                            public boolean refuseTraffic() {
+                                return false;
+                            }
+                        })),
+                new LeadMutation("shards get no grace time", "two owners", new Parts() {
+                    @Override
+                    Ownership ownership(long createdNanos) {
+                        return new Ownership(createdNanos) {
+                            @Override
+                            public void prolong(String name, long leaseEndsNanos, long graceNanos, long nowNanos) {}
+                        };
+                    }
+                }),
+                new LeadMutation("an application's failing shards stay", "no owner", new Parts() {
+                    @Override
+                    List<ShardFailure> reported(List<ShardFailure> failures) {
+                        return List.of();
+                    }
+                }));
+    }
+
+    private static Parts with(Function<Long, Candidacy> broken) {
+        return new Parts() {
+            @Override
+            Candidacy candidacy(long incarnation, LongSupplier clock) {
+                return broken.apply(incarnation);
+            }
+        };
+    }
+}

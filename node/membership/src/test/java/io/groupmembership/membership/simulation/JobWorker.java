@@ -1,0 +1,60 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.sidecar.rules.Readers;
+import java.util.Optional;
+
+/** One of several processes of an application that share a named job. It may use the whole grace time to stop. */
+final class JobWorker extends Application {
+    private final Simulation simulation;
+    private long graceEndsNanos;
+    private long receipt;
+    private long stoppingToken;
+
+    JobWorker(Simulation simulation, Agent agent) {
+        super(simulation, agent, Kind.WATCHES_AND_ACKNOWLEDGES, true);
+        this.simulation = simulation;
+    }
+
+    @Override
+    Readers.Work work() {
+        return new Readers.Work(Optional.of("job"), true);
+    }
+
+    @Override
+    void receive(Readers.Answer answer) {
+        if (answer.receipt().isPresent() && leadsWith() != 0 && !simulation.isCalm()) {
+            stopSlowly(answer);
+            return;
+        }
+        super.receive(answer);
+        if (answer.self().leads()) {
+            graceEndsNanos =
+                    answer.self().atNanos() + agent.options.stop().grace().toNanos();
+        }
+        if (agent.applications.stream()
+                        .filter(one -> one instanceof JobWorker && one.leadsWith() != 0)
+                        .count()
+                > 1) {
+            throw new Violation("two workers: the job of " + agent.name() + " runs twice");
+        }
+    }
+
+    private void stopSlowly(Readers.Answer answer) {
+        receipt = answer.receipt().getAsLong();
+        Long leaseEndsNanos = answer.self().leaseEndsNanos();
+        if (leaseEndsNanos != null) {
+            untilNanos = Math.max(untilNanos, Math.min(leaseEndsNanos, graceEndsNanos));
+        }
+        if (stoppingToken != token) {
+            long stopping = token;
+            stoppingToken = stopping;
+            World world = simulation.world;
+            world.timer(this, world.now() + world.between(0, 7 * World.SECOND), () -> {
+                if (token == stopping) {
+                    token = 0;
+                    acknowledge(receipt);
+                }
+            });
+        }
+    }
+}
