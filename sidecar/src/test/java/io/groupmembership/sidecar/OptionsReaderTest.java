@@ -127,6 +127,14 @@ class OptionsReaderTest {
     }
 
     @Test
+    void probesMayUseAllAddressesAndTheLibrariesAGraceTime() throws UsageException {
+        AgentOptions options =
+                read(Map.of(), "g", "--probe-listen", "0.0.0.0:7119", "--listen", "n:1", "--stop-grace", "1m");
+        assertThat(options.probeListen()).contains(new HostPort("0.0.0.0", 7119));
+        assertThat(options.stop().grace()).hasMinutes(1);
+    }
+
+    @Test
     void passingThroughRequiresTheLocalApiOnLoopback() throws UsageException {
         assertThat(read(Map.of("GM_PASS_THROUGH", "true"), "g", "--listen", "[::1]:7117")
                         .passesThrough())
@@ -258,6 +266,7 @@ class OptionsReaderTest {
                 "--group g --key k.pem                      | --certificate: is required",
                 "--group g --server http://n:1/path?x       | --server: must end after the port or a path",
                 "g --heartbeat-address 0.0.0.0:7118         | --heartbeat-address: must be an address that the nodes",
+                "g --listen [::]:7117                       | --listen: must be one address",
                 "g --heartbeat-listen 0.0.0.0:0             | --heartbeat-listen: must have a port",
                 "g --heartbeat tcp --address n:1 --heartbeat-listen n:2 | --heartbeat-listen: requires --heartbeat udp",
                 "--group g --server http://n:65536          | --server: must have a port",
