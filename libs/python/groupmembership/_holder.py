@@ -89,23 +89,31 @@ class Holder(ABC):
         """
         if self._pid != os.getpid():
             return
-        self._closed = True
-        self._news.set()
-        terms = self._terms.copy().values()
-        for term in terms:
-            term._end()
+        terms = self._begin_closing()
         if any(term._thread is threading.current_thread() for term in terms):
             return  # a function can't wait for its own end
-        if inspect.iscoroutinefunction(self._work) and running_loop() is self._loop:
+        is_async = inspect.iscoroutinefunction(self._work)
+        if is_async and running_loop() is self._loop:
             raise TypeError("close() would block the event loop that runs the work: use `async with`, or aclose()")
         left_ns = max([self._answer.grace_ns, *(self._promised_ns(term) for term in terms)])
+        if is_async and not (self._loop and self._loop.is_running()):
+            left_ns = 0  # nothing would run the task to its end
         if not self._left.wait(left_ns / 1e9 + LIMIT_SECONDS) and self._terms:
             self._left.set()
             raise TimeoutError("the lease has ended, but the work has not stopped")
 
     async def aclose(self) -> None:
         """Like close(), but the event loop goes on meanwhile."""
+        self._begin_closing()  # the loop's threads may all be waiting for the end of a term
         await asyncio.to_thread(self.close)
+
+    def _begin_closing(self) -> list[Term]:
+        self._closed = True
+        self._news.set()
+        terms = list(self._terms.copy().values())
+        for term in terms:
+            term._end()
+        return terms
 
     async def __aenter__(self: _Self) -> _Self:
         return self

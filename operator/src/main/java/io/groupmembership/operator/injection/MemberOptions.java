@@ -81,7 +81,7 @@ record MemberOptions(
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
-                StopAnnotations.grace(pod),
+                StopAnnotations.libraryGrace(pod, hasCurrentSidecar),
                 WhileLeader.read(pod, hasCurrentSidecar));
     }
 

@@ -105,11 +105,8 @@ final class SidecarContainer {
         if (plan.passesThrough()) {
             variables.add(value("GM_PASS_THROUGH", "true"));
         }
-        plan.whileLeader()
-                .ifPresentOrElse(
-                        run -> run.settings().forEach((name, text) -> variables.add(literal(name, text))),
-                        () -> plan.stopGrace()
-                                .ifPresent(time -> variables.add(value(StopAnnotations.GRACE_VARIABLE, time))));
+        plan.whileLeader().ifPresent(run -> run.settings().forEach((name, text) -> variables.add(literal(name, text))));
+        plan.stopGrace().ifPresent(time -> variables.add(value(StopAnnotations.GRACE_VARIABLE, time)));
         return variables;
     }
 

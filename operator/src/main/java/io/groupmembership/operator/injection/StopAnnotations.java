@@ -37,8 +37,20 @@ final class StopAnnotations {
                 : Optional.of(Math.min(seconds, Duration.ofDays(1).toSeconds()) + "s");
     }
 
-    /** The grace time also applies to the libraries, in a pod without a launcher. */
-    static Optional<String> grace(Pod pod) throws RefusedException {
+    /** The grace time of the libraries, in a pod without a launcher. An older sidecar would not start with it. */
+    static Optional<String> libraryGrace(Pod pod, boolean hasCurrentSidecar) throws RefusedException {
+        Optional<String> grace =
+                grace(pod).filter(_ -> !MemberPod.annotations(pod).containsKey(MemberPod.RUN_ANNOTATION));
+        if (grace.isPresent() && !hasCurrentSidecar) {
+            throw new RefusedException(
+                    Reason.INVALID_ANNOTATION,
+                    "annotation " + GRACE + " requires " + MemberPod.RUN_ANNOTATION
+                            + ", or the sidecar of the operator's release");
+        }
+        return grace;
+    }
+
+    private static Optional<String> grace(Pod pod) throws RefusedException {
         return DurationAnnotation.read(MemberPod.annotations(pod), GRACE).map(DurationAnnotation::text);
     }
 

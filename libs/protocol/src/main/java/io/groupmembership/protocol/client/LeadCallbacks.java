@@ -1,5 +1,6 @@
 package io.groupmembership.protocol.client;
 
+import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -30,6 +31,9 @@ final class LeadCallbacks {
     /** What the agent waits for; otherwise empty. */
     private volatile String receipt = "";
 
+    /** The end of the last lease with the lead. After a failed stop, the next member waits for it. */
+    private volatile long ledUntilNanos;
+
     private volatile boolean closed;
     private String acknowledged = "";
     /** Whether the last call of {@code lost} threw an exception, so that the application may still act. */
@@ -48,6 +52,10 @@ final class LeadCallbacks {
         thread.start();
     }
 
+    boolean isRunning() {
+        return thread.isAlive();
+    }
+
     boolean hasAnnounced(long token) {
         return announced == token;
     }
@@ -63,8 +71,11 @@ final class LeadCallbacks {
     }
 
     /** Call this after {@code leading} has changed. */
-    void changed(String newReceipt) {
-        receipt = newReceipt;
+    void changed(AgentReader.State state) {
+        if (state.leads()) {
+            ledUntilNanos = state.endsNanos();
+        }
+        receipt = state.receipt();
         news.release();
     }
 
@@ -106,7 +117,9 @@ final class LeadCallbacks {
             failed = !call(before, () -> listener.lost(before));
             return true;
         }
-        if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !failed && tasks.get() == 0) {
+        boolean mayAct =
+                tasks.get() > 0 || (failed && ledUntilNanos - BootClock.system().nanos() > 0);
+        if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !mayAct) {
             acknowledged = wanted;
             agent.acknowledge(wanted);
             return true;

@@ -15,6 +15,7 @@ final class LeaderWork implements Lease.Listener {
     private final Lease.Work work;
     private CountDownLatch lost = new CountDownLatch(0);
     private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+    private boolean stopFailed;
     private volatile @Nullable Thread worker;
 
     /** The count outlasts a term, so the lead moves less and less often if the work fails everywhere. */
@@ -28,6 +29,7 @@ final class LeaderWork implements Lease.Listener {
     @Override
     public void gained(long token) {
         lost = new CountDownLatch(1);
+        stopFailed = false;
         stopped = CompletableFuture.runAsync(() -> repeat(token), task -> {
             Thread thread = new Thread(task, "leader's work");
             thread.setDaemon(true);
@@ -40,6 +42,9 @@ final class LeaderWork implements Lease.Listener {
     public void lost(long token) {
         lost.countDown();
         stopped.join();
+        if (stopFailed) {
+            throw new IllegalStateException("the work has failed to stop");
+        }
     }
 
     boolean runsOnThisThread() {
@@ -62,14 +67,16 @@ final class LeaderWork implements Lease.Listener {
     }
 
     private void attempt(Term term) {
+        stopFailed = false;
         try {
             work.run(term);
             failures = Failures.NONE;
         } catch (Exception | Error e) {
-            if (lease.leadership().isEmpty()) {
-                throw new IllegalStateException("the work has failed to stop", e);
-            }
             LOG.log(Level.ERROR, "the work with token " + term.token() + " has failed", e);
+            stopFailed = !term.isValid();
+            if (stopFailed) {
+                return;
+            }
             failures = failures.plusOne(System.nanoTime());
             if (failures.callForMove()) {
                 lease.resignAsFailing(term.token());

@@ -107,8 +107,7 @@ public final class Lease implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** After {@link #close}, the agent must go on renewing the promise until the work has stopped. */
-    private volatile boolean follows = true;
+    private volatile long closeEndsNanos;
     /** Used only by the refreshing thread. */
     private boolean hasLed;
     /** The level at which a failed request was logged, until an answer arrives. Used only by the refreshing thread. */
@@ -258,8 +257,14 @@ public final class Lease implements AutoCloseable {
         agent.drain(false);
     }
 
+    /** After {@link #close}, the agent must go on renewing the promise until the work has stopped. */
+    private boolean follows() {
+        return !closed
+                || (callbacks.filter(LeadCallbacks::isRunning).isPresent() && closeEndsNanos - clock.nanos() > 0);
+    }
+
     private void refreshAgainAndAgain() {
-        while (follows) {
+        while (follows()) {
             try {
                 agent.follow(job, callbacks.isPresent(), this::take);
             } catch (IOException e) {
@@ -289,8 +294,8 @@ public final class Lease implements AutoCloseable {
             // the agent has got this request only after the one to close
             agent.close();
         }
-        callbacks.ifPresentOrElse(one -> one.changed(next.receipt()), () -> agent.handled(leadingToken()));
-        return follows;
+        callbacks.ifPresentOrElse(one -> one.changed(next), () -> agent.handled(leadingToken()));
+        return follows();
     }
 
     /**
@@ -300,22 +305,21 @@ public final class Lease implements AutoCloseable {
      */
     @Override
     public void close() {
-        State last;
+        Duration limit;
         synchronized (this) {
             if (closed) {
                 return;
             }
+            limit = CLOSE_LIMIT.plusNanos(Math.max(term.graceNanos(), term.endsNanos() - clock.nanos()));
+            closeEndsNanos = clock.nanos() + limit.toNanos();
             closed = true;
-            last = term;
             term = State.NONE;
         }
-        long leftNanos = Math.max(last.graceNanos(), last.runs(clock.nanos()) ? last.endsNanos() - clock.nanos() : 0);
         // the work can't wait for its own end
-        Duration limit = work.filter(LeaderWork::runsOnThisThread).isPresent()
-                ? Duration.ZERO
-                : CLOSE_LIMIT.plusNanos(leftNanos);
-        callbacks.ifPresentOrElse(one -> one.close(limit), agent::close);
-        follows = false;
-        refreshing.interrupt();
+        boolean waits = work.filter(LeaderWork::runsOnThisThread).isEmpty();
+        callbacks.ifPresentOrElse(one -> one.close(waits ? limit : Duration.ZERO), agent::close);
+        if (!follows()) {
+            refreshing.interrupt();
+        }
     }
 }

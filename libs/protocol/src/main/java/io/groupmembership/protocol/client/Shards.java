@@ -70,6 +70,7 @@ public final class Shards implements AutoCloseable {
     private volatile ShardsAnswer latest = ShardsAnswer.NONE;
     private volatile long done;
     private volatile boolean closed;
+    private volatile long closeEndsNanos;
 
     private Shards(URI agent, int maxShards, Handler handler) {
         this.maxShards = maxShards;
@@ -144,7 +145,7 @@ public final class Shards implements AutoCloseable {
         OptionalLong after = OptionalLong.empty();
         boolean failing = false;
         // it goes on asking while close() waits, so that the shards are held until they have stopped
-        while (!Thread.interrupted()) {
+        while (!closed || (calling.isAlive() && closeEndsNanos - clock.nanos() > 0)) {
             try {
                 after = OptionalLong.of(request(after).version());
                 failing = false;
@@ -283,17 +284,16 @@ public final class Shards implements AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
+            closeEndsNanos = Math.max(clock.nanos() + latest.graceNanos(), latest.endsNanos()) + CLOSE_LIMIT.toNanos();
             closed = true;
             notifyAll();
         }
         try {
             if (!Thread.currentThread().equals(calling)) {
-                long leftNanos = Math.max(latest.graceNanos(), latest.endsNanos() - clock.nanos());
-                TimeUnit.NANOSECONDS.timedJoin(calling, CLOSE_LIMIT.toNanos() + leftNanos);
+                TimeUnit.NANOSECONDS.timedJoin(calling, closeEndsNanos - clock.nanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        asking.interrupt();
     }
 }

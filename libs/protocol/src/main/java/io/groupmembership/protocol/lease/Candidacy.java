@@ -145,7 +145,7 @@ public class Candidacy {
 
     /** Whether the member should get work, provided that its lease is valid. */
     public boolean serves() {
-        return !drained && (role == Role.UNCHECKED ? listedAsReady : passes);
+        return !drained && !refusesTraffic && (role == Role.UNCHECKED ? listedAsReady : passes);
     }
 
     // ---- the shutdown

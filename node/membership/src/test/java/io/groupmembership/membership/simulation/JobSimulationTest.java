@@ -18,13 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A named job runs once, a handover waits for the grace time, and a member that shuts down gives up its work. */
+@Tag("slow")
 class JobSimulationTest {
     @Test
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("jobs", Plan::ofJobs, 0, 100)).isGreaterThan(300);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {

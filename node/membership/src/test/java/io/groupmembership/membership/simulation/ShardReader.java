@@ -24,6 +24,7 @@ final class ShardReader extends ShardWorker {
     private long done;
 
     private long polledNanos;
+    private boolean polledWithDone;
 
     /** Until when it may take to stop each shard, provided that the lease is renewed. */
     private final Map<Grant, Long> graceEndsNanos = new HashMap<>();
@@ -62,6 +63,7 @@ final class ShardReader extends ShardWorker {
     }
 
     private void poll() {
+        polledWithDone = done != 0;
         polledNanos = clock.at(world.now());
         ask(
                 world.delay(),
@@ -96,7 +98,7 @@ final class ShardReader extends ShardWorker {
 
     private void receive(Ownership.Answer answer) {
         latest = answer;
-        if (simulation.hasJobs) {
+        if (simulation.hasJobs && polledWithDone) {
             useGrace(answer);
         }
         for (Grant grant : work.keySet()) {

@@ -75,9 +75,16 @@ final class AmendValidation {
     private static Map<String, String> markedAsTerminating(Map<String, String> current, Map<String, ?> requested) {
         Map<String, String> marked = new HashMap<>(current);
         marked.put(PodRun.TERMINATING, "true");
-        if (!marked.equals(requested)) {
+        if (!withoutFailure(marked).equals(withoutFailure(requested))) {
             throw Problems.invalidField("metadata", "of a pod can't be changed: it identifies the pod");
         }
         return marked;
+    }
+
+    /** The pod may report a failure after the operator has read its metadata. */
+    private static Map<String, ?> withoutFailure(Map<String, ?> metadata) {
+        Map<String, ?> rest = new HashMap<>(metadata);
+        rest.remove(Diagnosis.FAILED_TOKEN);
+        return rest;
     }
 }

@@ -209,7 +209,10 @@ public final class ApplicationState {
     private void checked(String why) {
         boolean isPassing = passesCheck && passesProbes;
 
-        if (passes != isPassing) {
+        // a server closes its port while it shuts down, and must still get the time to finish its work
+        boolean isIgnored = settings.role() == Candidacy.Role.LEADS_WHEN_READY
+                && agent.shutdown().hasBegun();
+        if (passes != isPassing && !isIgnored) {
             passes = isPassing;
             agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);
             agent.candidacy().checked(isPassing);

@@ -186,6 +186,7 @@ public final class OwnShards {
         asked();
         isListening = true;
         Poll poll = new Poll(reader, after, ownership, Ownership.LONGEST_WAIT_NANOS);
+        poll.acknowledges = done != 0;
         open.add(poll);
         agent.agenda.changed();
         return poll;
@@ -213,6 +214,9 @@ public final class OwnShards {
         private final long limitNanos;
         private boolean disconnected;
 
+        /** A reader that never acknowledges would use up the whole grace time. */
+        private boolean acknowledges;
+
         /** Null if the answer is withheld. */
         private final @Nullable Ownership asked;
 
@@ -239,7 +243,9 @@ public final class OwnShards {
             }
             open.remove(this);
             agent.goodbyes().promise();
-            asked.prolong(reader, endsNanos, agent.application().grace().toNanos(), nowNanos);
+            if (acknowledges) {
+                asked.prolong(reader, endsNanos, agent.application().grace().toNanos(), nowNanos);
+            }
             return Optional.of(asked.answer(reader, endsNanos, nowNanos));
         }
 

@@ -17,6 +17,7 @@ import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,16 +83,20 @@ class LanguageWorkIT extends Scenarios {
 
         assertThat(a.awaitStart(3)).isEqualTo(first);
         assertThat(b.awaitStart(1)).isGreaterThan(first);
-        awaitInCheck(kind == Kind.JOB ? "the leader's work has failed in the application of a" : "shard 0 on a");
+        if (kind == Kind.JOB) {
+            awaitOutput("members", "the leader's work has failed in the application of a");
+        } else {
+            awaitOutput("shards", "shard 0 on a");
+        }
     }
 
-    private void awaitInCheck(String text) {
+    private void awaitOutput(String command, String text) {
         await(text)
                 .atMost(Nodes.LIMIT)
-                .untilAsserted(() -> assertThat(GmRun.of(directory, Map.of(), "check", "--server", cluster.urls())
-                                .out()
-                                .lines())
-                        .anyMatch(line -> line.contains(group.name()) && line.contains(text)));
+                .untilAsserted(() -> assertThat(
+                                GmRun.of(directory, Map.of(), command, group.name(), "--server", cluster.urls())
+                                        .toString())
+                        .contains(text));
     }
 
     @Test
@@ -100,7 +105,7 @@ class LanguageWorkIT extends Scenarios {
         ProbeProcess a = join("a", Language.JAVA, Kind.LEAD, Manner.CRASHING).probe();
         long token = a.awaitStart(1);
 
-        awaitInCheck("with token " + token);
+        awaitOutput("members", "with token " + token);
 
         assertThat(a.token()).isEqualTo(token);
         assertThat(a.lines("start")).hasSize(1);
@@ -204,9 +209,26 @@ class LanguageWorkIT extends Scenarios {
 
     @ParameterizedTest
     @EnumSource
+    void aStopThatFailsCostsALeaseAndNotTheGraceTime(Language language) throws Exception {
+        createGroup(SHORT);
+        int port = FreePorts.next();
+        agent("a", port, Map.of("GM_STOP_GRACE", "1h"));
+        long first =
+                probe(new Settings(language, Kind.JOB, Manner.FAILING), port).awaitStart(1);
+        ProbeProcess b = join("b", language, Kind.JOB, Manner.CLEAN).probe();
+
+        drain("a", true);
+
+        assertThat(b.awaitStart(1)).isGreaterThan(first);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aMemberThatShutsDownGetsNoTrafficAndLeadsUntilItsWorkHasStopped(Language language) throws Exception {
         createGroup(ENDLESS);
         int port = FreePorts.next();
+        // its check fails from the signal on, as when a server closes its port
+        Path closed = directory.resolve(group.name());
         AgentProcess agent = AgentProcess.join(
                 directory,
                 cluster.urls(),
@@ -216,10 +238,14 @@ class LanguageWorkIT extends Scenarios {
                 "127.0.0.1:" + port,
                 "--address",
                 "127.0.0.1:" + FreePorts.next(),
+                "--check",
+                "test ! -e " + closed,
+                "--check-interval",
+                "100ms",
                 "--",
                 "sh",
                 "-c",
-                "trap 'echo signalled' TERM; echo running; while sleep 0.1; do :; done");
+                "trap 'touch " + closed + "; echo signalled' TERM; echo running; while sleep 0.1; do :; done");
         ProbeProcess a = probe(new Settings(language, Kind.JOB, Manner.CLEAN), port);
         long first = a.awaitStart(1);
         ProbeProcess b = join("b", language, Kind.JOB, Manner.CLEAN).probe();

@@ -57,7 +57,7 @@ class ServersIT {
                             .replace("time.Second", "time.Second / 50"));
         }
         GuidesIT.install(directory, DOCS.resolve("python.md"), "python", Toolchains.pipSettings());
-        GuidesIT.install(directory, DOCS.resolve("go.md"), "go", Map.of());
+        GuidesIT.install(directory, DOCS.resolve("go.md"), "go", Map.of(), "worker.go");
         Terminal.open(machine.inside(), directory).type(new ManualCommand("./gm up", "ready in 5.6 s"));
     }
 

@@ -86,7 +86,9 @@ public final class Leadership implements SmartLifecycle {
     @Override
     public synchronized void start() {
         // without a setting, the agent at the default port may be that of another member
-        if (client.agent().isEmpty() || !OnClusterKnown.holdsIn(context.getEnvironment())) {
+        boolean isGuessed =
+                context.containsBean("groupMembershipClient") && !OnClusterKnown.holdsIn(context.getEnvironment());
+        if (client.agent().isEmpty() || isGuessed) {
             LOG.warn(
                     "this application never leads, because it knows no agent: start gm join with --listen, or set"
                             + " GM_AGENT or groupmembership.agent. If it is not a member, set groupmembership.leadership.enabled=false");
