@@ -172,6 +172,8 @@ class Holder(ABC):
             try:
                 self._ask()
             except AgentError as error:
+                if not self._is_following():
+                    return
                 level = logging.ERROR if isinstance(error, NoJobsError) else logging.WARNING
                 log.log(
                     logging.DEBUG if self._closed or level == self._logged_level else level, "%s; trying again", error

@@ -115,7 +115,7 @@ final class ClusterCheck {
         for (GroupProblem one : found.problems().stream().limit(MAX_PROBLEMS).toList()) {
             String what = one.namespace() + "/" + one.group() + ": " + ProblemReport.line(one);
             String advice = "if that lasts, see gm members " + one.group() + " --namespace " + one.namespace()
-                    + ", and the agents' logs";
+                    + ", and the logs of its agents and applications";
             findings.add(one.severity().equals(GroupProblem.INFO) ? Finding.ok(what) : Finding.warning(what, advice));
         }
         if (found.total() > MAX_PROBLEMS) {

@@ -66,7 +66,12 @@ abstract class FakeRepository {
                 copy("deploy/scripts/" + script.getFileName());
             }
         }
-        for (String file : List.of("gm", TOOLS_TABLE, "tests/libraries/linters.txt", "tests/libraries/build.txt")) {
+        for (String file : List.of(
+                "gm",
+                TOOLS_TABLE,
+                "tests/libraries/linters.txt",
+                "tests/libraries/build.txt",
+                "tests/libraries/servers.txt")) {
             copy(file);
         }
         Files.writeString(home.resolve("pom.xml"), "<project/>");

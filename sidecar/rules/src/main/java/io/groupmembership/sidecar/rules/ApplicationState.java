@@ -22,6 +22,7 @@ public final class ApplicationState {
     private boolean passesCheck;
     private boolean passesProbes;
     private boolean passes;
+    private boolean isCheckDeferred;
 
     /** Empty unless the application runs only on the leader, or for each shard. */
     private final Optional<Duration> requestedStopTime;
@@ -206,13 +207,19 @@ public final class ApplicationState {
         checked(why);
     }
 
+    void applyDeferredCheck() {
+        if (isCheckDeferred) {
+            checked("its check fails, and its shutdown has used up the grace time");
+        }
+    }
+
     private void checked(String why) {
         boolean isPassing = passesCheck && passesProbes;
 
-        // a server closes its port while it shuts down, and must still get the time to finish its work
-        boolean isIgnored = settings.role() == Candidacy.Role.LEADS_WHEN_READY
-                && agent.shutdown().hasBegun();
-        if (passes != isPassing && !isIgnored) {
+        // a server closes its port while it shuts down, and still gets the grace time to finish its work
+        isCheckDeferred = settings.role() == Candidacy.Role.LEADS_WHEN_READY
+                && agent.shutdown().hasGraceLeft();
+        if (passes != isPassing && !isCheckDeferred) {
             passes = isPassing;
             agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);
             agent.candidacy().checked(isPassing);

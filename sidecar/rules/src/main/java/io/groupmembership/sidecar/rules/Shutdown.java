@@ -53,12 +53,19 @@ public class Shutdown {
         isPodTerminating = agent.settings.whileLeader().isEmpty();
     }
 
+    final boolean hasGraceLeft() {
+        return reportAtNanos.isPresent()
+                && !agent.agenda.hasReached(reportAtNanos.getAsLong()
+                        + agent.settings.stop().grace().toNanos());
+    }
+
     final boolean hasBegun() {
         return isPodTerminating || reportAtNanos.isPresent();
     }
 
     /** Part of {@link AgentState#at}. */
     final void guard() {
+        agent.application().applyDeferredCheck();
         Candidacy candidacy = agent.candidacy();
         boolean reports = reportAtNanos.isPresent()
                 && !agent.commands().runs.isEmpty()

@@ -240,6 +240,8 @@ class LanguageWorkIT extends Scenarios {
                 "127.0.0.1:" + FreePorts.next(),
                 "--check",
                 "test ! -e " + closed,
+                "--stop-grace",
+                "10m",
                 "--check-interval",
                 "100ms",
                 "--",
@@ -265,9 +267,40 @@ class LanguageWorkIT extends Scenarios {
         agent.end();
     }
 
+    @Test
+    void aShutdownThatHangsKeepsTheLeadOnlyForTheGraceTimeIfItsCheckFails() throws Exception {
+        createGroup(ENDLESS);
+        int port = FreePorts.next();
+        Path open = directory.resolve(group.name());
+        AgentProcess agent = AgentProcess.join(
+                directory,
+                cluster.urls(),
+                group.name(),
+                "a",
+                "--listen",
+                "127.0.0.1:" + port,
+                "--check",
+                "test -e " + open,
+                "--stop-grace",
+                "5s",
+                "--",
+                "sh",
+                "-c",
+                "trap 'rm $0' TERM; touch $0; while sleep 0.1; do :; done",
+                open.toString());
+        long first =
+                probe(new Settings(Language.GO, Kind.JOB, Manner.CLEAN), port).awaitStart(1);
+        ProbeProcess b = join("b", Language.GO, Kind.JOB, Manner.CLEAN).probe();
+
+        agent.terminate();
+
+        assertThat(b.awaitStart(1)).isGreaterThan(first);
+        agent.end();
+    }
+
     @ParameterizedTest
     @EnumSource
-    void soDoesAPodThatIsBeingDeleted(Language language) throws Exception {
+    void aPodThatIsBeingDeletedGetsNoTrafficAndLeadsUntilItsWorkHasStopped(Language language) throws Exception {
         createGroup(ENDLESS);
         int port = FreePorts.next();
         String uid = UUID.randomUUID().toString();

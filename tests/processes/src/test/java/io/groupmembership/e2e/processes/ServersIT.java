@@ -123,7 +123,8 @@ class ServersIT {
             String command = id.equals("a")
                     ? join.text()
                     : join.text().replace("--id a", "--id b").replaceAll("\\b([78]1\\d)1\\b", "$12");
-            type(command + " >>" + output + " & " + id + "=$!");
+            // under nohup, the agent would ignore SIGHUP
+            type("env --default-signal " + command + " >>" + output + " & " + id + "=$!");
             String address = command.replaceAll("(?s).*--address (\\S+).*", "$1");
             type("until curl --noproxy '*' " + address + " &>/dev/null; do sleep 0.2; done");
         }
