@@ -431,6 +431,7 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     void repeatJoin() {
+        calls.forgetIdleMoves();
         tell(agent -> agent.life().askForKey());
     }
 

@@ -403,7 +403,7 @@ final class AgentCalls {
             boolean isHasty = errand.following().isIdle()
                     && agent.state.now().state() == MemberState.FENCED
                     && world.now() - openedNanos < 5 * World.SECOND;
-            hastyIdleMoves = isHasty ? before + 1 : 0;
+            hastyIdleMoves = isHasty && hastyIdleMoves == 0 ? before + 1 : 0;
             if (hastyIdleMoves > 1) {
                 throw new Violation("idle storm: " + agent.name() + " has no work, and gives nodes no time to answer");
             }
@@ -448,6 +448,11 @@ final class AgentCalls {
         ended.close();
         stream = null;
         tryAnotherIf(ended.following.ended(0, Optional.empty()), ended.node);
+    }
+
+    /** A repeated join ends the stream too, but not for lack of patience. */
+    void forgetIdleMoves() {
+        hastyIdleMoves = -1;
     }
 
     boolean hasSilentStream() {

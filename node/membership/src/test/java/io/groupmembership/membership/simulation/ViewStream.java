@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 final class ViewStream {
     private static final long RETRANSMIT_NANOS = 500 * World.MILLI;
     private static final long BARRIER_NANOS = 5 * World.SECOND;
+    private static final long KEEP_ALIVE_NANOS = 15 * World.SECOND;
     private static final long SILENCE_NANOS = 45 * World.SECOND;
 
     final Node node;
@@ -72,6 +73,7 @@ final class ViewStream {
             node.streams.add(this);
             flush();
             repeatLater();
+            keepAliveLater();
             if (!agent.hasLease() || (isOwn && mayHaveOlderMonitor)) {
                 endIfCutOff();
             }
@@ -112,6 +114,20 @@ final class ViewStream {
                 }
                 concern();
                 repeatLater();
+            });
+        }
+    }
+
+    /** A stream of a quiet group has only these. */
+    private void keepAliveLater() {
+        if (!isOwn) {
+            world.timer(node, world.now() + KEEP_ALIVE_NANOS, () -> {
+                if (!closed && !silent) {
+                    if (world.reaches(node.place, agent.place)) {
+                        agent.tellIn(0, _ -> following.progressed());
+                    }
+                    keepAliveLater();
+                }
             });
         }
     }
