@@ -53,6 +53,9 @@ record Revisions(
 
     private static final Duration RETURNS_WITHIN = Duration.ofSeconds(30);
 
+    private static final String LOST_LEAD =
+            "it has lost the lead too soon: its check failed, or somebody moved the lead";
+
     static boolean isOnTrial(RevisionStatus revision) {
         return revision.phase().equals(WAITING) || revision.phase().equals(LEADING);
     }
@@ -154,25 +157,37 @@ record Revisions(
             case WAITING, LEADING ->
                 named.map(pod -> judge(one, pod)).orElseGet(() -> end(one, false, 0, "its pod is gone"));
             case FAILED ->
-                podsOf(one)
-                        .findFirst()
-                        .filter(_ -> named.isEmpty())
-                        .map(pod -> new RevisionStatus(
-                                one.id(),
-                                one.workload(),
-                                one.name(),
-                                FAILED,
-                                one.since(),
-                                one.attempts(),
-                                one.crashes(),
-                                one.failures(),
-                                pod.snapshot(),
-                                one.message(),
-                                null))
+                named.map(pod -> withLateCause(one, pod))
+                        .or(() -> podsOf(one).findFirst().map(pod -> amended(one, pod.snapshot(), one.message())))
                         .orElse(one);
             case PREVIEW, PROMOTED -> promote(one);
             default -> one;
         };
+    }
+
+    /** A busy kubelet may report a crash only after the lost lead has failed the trial. */
+    private RevisionStatus withLateCause(RevisionStatus failed, Contender tried) {
+        TrialPod before = Objects.requireNonNull(failed.pod());
+        return tried.crashSince(before)
+                .filter(_ ->
+                        String.valueOf(failed.message()).startsWith(LOST_LEAD) && !hasLasted(failed, RETURNS_WITHIN))
+                .map(crash -> amended(failed, before, crash + logs(tried, " --previous")))
+                .orElse(failed);
+    }
+
+    private static RevisionStatus amended(RevisionStatus one, TrialPod pod, @Nullable String message) {
+        return new RevisionStatus(
+                one.id(),
+                one.workload(),
+                one.name(),
+                one.phase(),
+                one.since(),
+                one.attempts(),
+                one.crashes(),
+                one.failures(),
+                pod,
+                message,
+                null);
     }
 
     private RevisionStatus promote(RevisionStatus one) {
@@ -269,10 +284,7 @@ record Revisions(
                         .filter(member -> member.incarnation() <= before.token())
                         .isPresent();
         return wasConnected
-                ? blame(
-                        one,
-                        tried,
-                        "it has lost the lead too soon: its check failed, or somebody moved the lead" + logs(tried, ""))
+                ? blame(one, tried, LOST_LEAD + logs(tried, ""))
                 : end(one, false, 0, "its pod has lost the lead, perhaps by a fault of its sidecar or of the nodes");
     }
 

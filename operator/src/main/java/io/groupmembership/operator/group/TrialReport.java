@@ -4,6 +4,7 @@ import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.pod.PodInfo;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,8 @@ record TrialReport(EventWriter.Type type, String reason, String message) {
     static List<TrialReport> of(List<RevisionStatus> before, List<RevisionStatus> after, boolean hasEstablished) {
         return after.stream()
                 .filter(one -> before.stream()
-                        .anyMatch(
-                                old -> old.id().equals(one.id()) && !old.phase().equals(one.phase())))
+                        .anyMatch(old -> old.id().equals(one.id())
+                                && (!old.phase().equals(one.phase()) || !Objects.equals(old.message(), one.message()))))
                 .flatMap(one -> Stream.ofNullable(ofPhase(one, hasEstablished)))
                 .toList();
     }

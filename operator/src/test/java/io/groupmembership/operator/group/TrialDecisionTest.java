@@ -106,6 +106,11 @@ class TrialDecisionTest extends TrialWorld {
         assertThat(held()).isEmpty();
         at(25);
         assertThat(reports.getLast()).contains("TrialFailed", "lost the lead");
+
+        // a busy kubelet reports the crash only now
+        add("b1").restarts = 1;
+        at(30);
+        assertThat(reports.getLast()).contains("TrialFailed", "exited with code 1");
     }
 
     @Test
