@@ -63,8 +63,9 @@ class EventLoops(unittest.IsolatedAsyncioTestCase):
 
         async with Lease(work) as lease:
             self.assertIs(await asyncio.wait_for(events.get(), TIMEOUT), asyncio.get_running_loop())
-            async with Lease(lambda term: work(term)):
+            async with Lease(lambda term: work(term)) as wrapped:
                 await asyncio.wait_for(events.get(), TIMEOUT)
+                self.assertRaisesRegex(TypeError, "would block the event loop", wrapped.close)
             self.assertEqual(events.get_nowait(), "stopped")
             lease.resign()
             self.assertEqual(await asyncio.wait_for(events.get(), TIMEOUT), "stopped")

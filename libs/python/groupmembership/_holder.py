@@ -92,7 +92,7 @@ class Holder(ABC):
         terms = self._begin_closing()
         if any(term._thread is threading.current_thread() for term in terms):
             return  # a function can't wait for its own end
-        is_async = inspect.iscoroutinefunction(self._work)
+        is_async = inspect.iscoroutinefunction(self._work) or any(term._is_async for term in terms)
         if is_async and running_loop() is self._loop:
             raise TypeError("close() would block the event loop that runs the work: use `async with`, or aclose()")
         left_ns = max([self._answer.grace_ns, *(self._promised_ns(term) for term in terms)])

@@ -23,6 +23,7 @@ class Term:
         self._on_end: Callable[[], object] = lambda: None
         self._thread: threading.Thread | None = None
         self._failures = Failures()
+        self._is_async = False
         self._stopped = False
         self._stop_failed = False
 

@@ -61,7 +61,7 @@ def _run_task(coroutine: Coroutine[Any, Any, object], term: Term, loop: asyncio.
             task.cancel()
         started.set_result(task)
 
-    term._on_end = news.set
+    term._on_end, term._is_async = news.set, True
     loop.call_soon_threadsafe(start)
     task = started.result()
     news.wait()
