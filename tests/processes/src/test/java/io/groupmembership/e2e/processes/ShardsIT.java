@@ -162,7 +162,7 @@ class ShardsIT {
             await().atMost(Nodes.LIMIT).until(() -> calls.contains("start 1"));
         }
 
-        assertThat(calls).startsWith("start 0", "start 1", "stop 0", "stop 1");
+        assertThat(calls).startsWith("start 0", "stop 0", "start 1", "stop 1");
     }
 
     /** Prints the time from the old owner's stop to the new owner's start. */
