@@ -138,7 +138,8 @@ class Application extends Actor implements Leader {
 
     /** Its stream breaks, and it opens another one with the same name. */
     void reconnect() {
-        if (isConnected()) {
+        // a reader beside a command is protected only while its stream is open, as the guarantees say
+        if (isConnected() && (isMain || !agent.options.hasCommand())) {
             disconnect();
             world.timer(this, world.now() + world.between(World.MILLI, 2 * World.SECOND), this::connect);
         }
