@@ -6,6 +6,7 @@
   <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Group membership</name>
+  <description>Knows which processes are alive, and tells everybody in the same order</description>
 
   <modules>
     <module>tests/support</module>
@@ -77,7 +78,6 @@
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
-    <jib.version>3.5.2</jib.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
     <japicmp.version>0.23.1</japicmp.version>
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
@@ -109,6 +109,14 @@
       <!-- newer than the platform, until that has it: the test processes of a module share a file, and earlier versions
            fail if one reads it while another writes it (quarkusio/quarkus#54579) -->
       <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-test-common</artifactId><version>3.37.0</version></dependency>
+      <!-- nothing uses Brotli, and Maven would choose its native library by the machine that builds -->
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.23.0</version>
+        <exclusions>
+          <exclusion><groupId>*</groupId><artifactId>native-linux-x86_64</artifactId></exclusion>
+          <exclusion><groupId>*</groupId><artifactId>native-linux-aarch64</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- these have security fixes that the platform's versions lack; the first import wins -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>

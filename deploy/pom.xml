@@ -5,23 +5,17 @@
   <artifactId>groupmembership-deploy</artifactId>
   <name>deploy</name>
   <properties>
-    <!-- the packaging can't be pom, because jib would pack nothing; but there is nothing to install -->
+    <!-- there is nothing to install -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <images>${project.build.directory}/images</images>
-    <image.prefix/>
-    <image.architecture>amd64</image.architecture>
     <!-- the label org.opencontainers.image.source, if you publish the images -->
     <image.source/>
     <!-- false: no AOT caches, so no training -->
     <image.cache>true</image.cache>
     <!-- true: no images at all -->
     <image.skip>false</image.skip>
-    <jib.console>plain</jib.console>
   </properties>
   <dependencies>
-    <!-- provided, because jib would pack dependencies of compile or runtime scope -->
-    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <!-- only for the order of the build -->
     <dependency>
       <groupId>io.groupmembership</groupId><artifactId>groupmembership-node</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
@@ -67,79 +61,14 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>com.google.cloud.tools</groupId><artifactId>jib-maven-plugin</artifactId><version>${jib.version}</version>
-        <configuration>
-          <skip>${image.skip}</skip>
-          <container>
-            <creationTime>${project.build.outputTimestamp}</creationTime>
-            <filesModificationTime>EPOCH_PLUS_SECOND</filesModificationTime>
-            <!-- from the base image, like everything else -->
-            <entrypoint>INHERIT</entrypoint>
-          </container>
-        </configuration>
-        <executions>
-          <execution>
-            <id>node</id><phase>package</phase><goals><goal>buildTar</goal></goals>
-            <configuration>
-              <from><image>tar://${images}/node-base.tar</image><platforms><platform><architecture>${image.architecture}</architecture><os>linux</os></platform></platforms></from>
-              <to><image>${image.prefix}groupmembership/node:${project.version}</image></to>
-              <extraDirectories><paths>
-                <path><from>${images}/node</from><includes><include>app/lib/**</include></includes><excludes><exclude>app/lib/main/io.groupmembership.*</exclude></excludes></path>
-                <path><from>${images}/node</from><includes><include>app/*.jar</include><include>app/jvm.args</include><include>app/app/**</include><include>app/quarkus/**</include><include>app/lib/main/io.groupmembership.*</include></includes></path>
-                <path><from>${images}/node</from><includes><include>app/*.aot</include></includes></path>
-              </paths></extraDirectories>
-              <outputPaths><tar>${images}/node.tar</tar></outputPaths>
-            </configuration>
-          </execution>
-          <execution>
-            <id>operator</id><phase>package</phase><goals><goal>buildTar</goal></goals>
-            <configuration>
-              <from><image>tar://${images}/operator-base.tar</image><platforms><platform><architecture>${image.architecture}</architecture><os>linux</os></platform></platforms></from>
-              <to><image>${image.prefix}groupmembership/operator:${project.version}</image></to>
-              <extraDirectories><paths>
-                <path><from>${images}/operator</from><includes><include>app/lib/**</include></includes><excludes><exclude>app/lib/main/io.groupmembership.*</exclude></excludes></path>
-                <path><from>${images}/operator</from><includes><include>app/*.jar</include><include>app/jvm.args</include><include>app/app/**</include><include>app/quarkus/**</include><include>app/lib/main/io.groupmembership.*</include></includes></path>
-                <path><from>${images}/operator</from><includes><include>app/*.aot</include></includes></path>
-              </paths></extraDirectories>
-              <outputPaths><tar>${images}/operator.tar</tar></outputPaths>
-            </configuration>
-          </execution>
-          <execution>
-            <id>sidecar</id><phase>package</phase><goals><goal>buildTar</goal></goals>
-            <configuration>
-              <from><image>tar://${images}/sidecar-base.tar</image><platforms><platform><architecture>${image.architecture}</architecture><os>linux</os></platform></platforms></from>
-              <to><image>${image.prefix}groupmembership/sidecar:${project.version}</image></to>
-              <extraDirectories><paths>
-                <path><from>${images}/sidecar</from><includes><include>app/lib/**</include></includes><excludes><exclude>app/lib/groupmembership-*</exclude></excludes></path>
-                <path><from>${images}/sidecar</from><includes><include>app/*.jar</include><include>app/jvm.args</include><include>app/lib/groupmembership-*</include></includes></path>
-                <path><from>${images}/sidecar</from><includes><include>app/*.aot</include></includes></path>
-              </paths></extraDirectories>
-              <outputPaths><tar>${images}/sidecar.tar</tar></outputPaths>
-            </configuration>
-          </execution>
-          <execution>
-            <id>cli</id><phase>package</phase><goals><goal>buildTar</goal></goals>
-            <configuration>
-              <from><image>tar://${images}/cli-base.tar</image><platforms><platform><architecture>${image.architecture}</architecture><os>linux</os></platform></platforms></from>
-              <to><image>${image.prefix}groupmembership/cli:${project.version}</image></to>
-              <extraDirectories><paths>
-                <path><from>${images}/cli</from><includes><include>app/lib/**</include></includes><excludes><exclude>app/lib/groupmembership-*</exclude></excludes></path>
-                <path><from>${images}/cli</from><includes><include>app/*.jar</include><include>app/jvm.args</include><include>app/lib/groupmembership-*</include></includes></path>
-              </paths></extraDirectories>
-              <outputPaths><tar>${images}/cli.tar</tar></outputPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>${exec-plugin.version}</version>
         <configuration><skip>${image.skip}</skip></configuration>
         <executions>
           <execution>
-            <id>prepare</id><phase>prepare-package</phase><goals><goal>exec</goal></goals>
+            <id>images</id><phase>package</phase><goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${project.basedir}/images/prepare</executable>
-              <arguments><argument>${project.version}</argument><argument>${project.build.outputTimestamp}</argument><argument>${images}</argument></arguments>
+              <executable>${project.basedir}/images/build</executable>
+              <arguments><argument>${project.version}</argument></arguments>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
                 <IMAGE_SOURCE>${image.source}</IMAGE_SOURCE>
@@ -147,43 +76,8 @@
               </environmentVariables>
             </configuration>
           </execution>
-          <!-- after jib: plugins of one phase run in this order -->
-          <execution>
-            <id>sizes</id><phase>package</phase><goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${project.basedir}/images/sizes</executable>
-              <arguments><argument>${images}</argument></arguments>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <!-- -Dimage.registry=HOST[/PATH]: names the images for that registry, and pushes them without a Docker engine -->
-    <profile>
-      <id>registry</id>
-      <activation><property><name>image.registry</name></property></activation>
-      <properties><image.prefix>${image.registry}/</image.prefix></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.google.cloud.tools</groupId><artifactId>jib-maven-plugin</artifactId>
-            <executions>
-              <execution><id>node</id><goals><goal>build</goal></goals></execution>
-              <execution><id>operator</id><goals><goal>build</goal></goals></execution>
-              <execution><id>sidecar</id><goals><goal>build</goal></goals></execution>
-              <execution><id>cli</id><goals><goal>build</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- the architecture of the base image, which prepare builds for the machine that it runs on -->
-    <profile>
-      <id>arm64</id>
-      <activation><os><arch>aarch64</arch></os></activation>
-      <properties><image.architecture>arm64</image.architecture></properties>
-    </profile>
-  </profiles>
 </project>

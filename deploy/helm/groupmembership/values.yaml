@@ -1,4 +1,4 @@
-# With these defaults, the chart renders to the manifests in deploy/kustomize/base; a test compares them.
+# With these defaults, the chart renders to deploy/kustomize/loaded-images; a test compares them.
 
 image:
   # HOST or HOST/PATH in front of groupmembership/{operator,node,sidecar}. Empty: the names of the images in the tars.
@@ -10,8 +10,10 @@ image:
   operator: ""
   node: ""
   sidecar: ""
-  pullPolicy: IfNotPresent
-  # Pull secrets of the operator and the webhook. For nodes and sidecars, set them in the spec of each cluster.
+  # Of the operator and the webhook. Empty: IfNotPresent, but Never without a registry or a whole reference, because the
+  # name groupmembership on Docker Hub is not ours.
+  pullPolicy: ""
+  # For all three images, as in [{name: pull}]. Each namespace with the operator, nodes or members needs these Secrets.
   pullSecrets: []
 
 # The namespaces that the operator manages. It has no rights in any others, and pods there get no sidecar. Empty: all.

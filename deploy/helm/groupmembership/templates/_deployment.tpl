@@ -9,7 +9,7 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- $container := first $spec.containers -}}
 {{- $_ := set .deployment.spec "replicas" .values.replicas -}}
 {{- $_ := set $container "image" ($image.operator | default (printf "%sgroupmembership/operator:%s" $prefix $tag)) -}}
-{{- $_ := set $container "imagePullPolicy" $image.pullPolicy -}}
+{{- $_ := set $container "imagePullPolicy" ($image.pullPolicy | default (or $image.operator $image.registry | empty | ternary "Never" "IfNotPresent")) -}}
 {{- $_ := set $container "resources" .values.resources -}}
 {{- range $part := list "node" "sidecar" -}}
 {{- if or (get $image $part) $image.registry $image.tag -}}
@@ -17,6 +17,11 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- $variable := dict "name" (printf "GM_%s_IMAGE" (upper $part)) "value" $reference -}}
 {{- $_ := set $container "env" (append $container.env $variable) -}}
 {{- end -}}
+{{- end -}}
+{{- with $image.pullSecrets -}}
+{{- $names := list -}}
+{{- range . -}}{{- $names = append $names .name -}}{{- end -}}
+{{- $_ := set $container "env" (append $container.env (dict "name" "GM_IMAGE_PULL_SECRETS" "value" (join "," $names))) -}}
 {{- end -}}
 {{- with .root.Values.watchNamespaces -}}
 {{- $_ := set $container "env" (append $container.env (dict "name" "GM_WATCH_NAMESPACES" "value" (join "," .))) -}}

@@ -63,7 +63,7 @@ spec:
     - name: GM_TOKEN_FILE
       value: /var/run/secrets/groupmembership.io/token
     image: docker.io/groupmembership/sidecar:1
-    imagePullPolicy: IfNotPresent
+    imagePullPolicy: Never
     livenessProbe:
       failureThreshold: 6
       httpGet:

@@ -179,6 +179,12 @@ public final class GmCommand implements Callable<Integer> {
                         "kube",
                         "Start or stop a Kubernetes cluster in containers, with everything installed: gm kube up|down."));
         commands.put(
+                "push",
+                () -> elsewhere(
+                        invocation,
+                        "push",
+                        "Build the images and charts, and push them to your registry: gm push REGISTRY."));
+        commands.put(
                 "package",
                 () -> elsewhere(invocation, "package", "Build the release files: archives, images and charts."));
         return commands;

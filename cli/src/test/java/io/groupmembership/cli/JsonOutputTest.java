@@ -221,10 +221,11 @@ class JsonOutputTest {
     }
 
     @Test
-    void theCheckOfKubernetesNamesFaultyKubelets() throws IOException {
+    void theCheckOfKubernetesNamesFaultyKubeletsAndOtherArchitectures() throws IOException {
         Path kubectl = FakeKubectl.write(directory, """
     case "$*" in
       *kubeletVersion*) printf '%s\\n' 'one   v1.35.3-gke.1' 'two   v1.35.30' 'six   v1.35.4' 'ten   v1.35.0' ;;
+      *architecture*) printf '%s\\n' 'linux/amd64 one' 'linux/arm64 two' 'linux/s390x six' ;;
       *version*) echo '{"serverVersion": {"major": "1", "minor": "35", "gitVersion": "v1.35.4"}}' ;;
       *can-i*) echo yes ;;
     esac""");
@@ -238,6 +239,8 @@ class JsonOutputTest {
                 "json");
 
         assertThat(JSON.readTree(run.out()).at("/findings/1").toString()).contains("of members: one, ten\"");
+        assertThat(run.out())
+                .contains("1 machine with linux/arm64: two", "there are no images for 1 machine with linux/s390x: six");
     }
 
     @Test

@@ -149,7 +149,8 @@ spec:
                     requests:
                       type: object
                       description: The resources reserved for the container.
-                      maxProperties: 16
+                      # with 16, Kubernetes 1.29 refuses the rule above as too costly
+                      maxProperties: 15
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         minimum: 0
@@ -312,7 +313,8 @@ spec:
                         requests:
                           type: object
                           description: The resources reserved for the sidecar.
-                          maxProperties: 16
+                          # with 16, Kubernetes 1.29 refuses the rule above as too costly
+                          maxProperties: 15
                           additionalProperties:
                             x-kubernetes-int-or-string: true
                             minimum: 0

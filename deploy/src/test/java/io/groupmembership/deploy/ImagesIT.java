@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every image guarantees. */
-@Needs({"docker", "musl"})
+@Needs("docker")
 class ImagesIT {
     private static final Path IMAGES = Path.of("target", "images");
     private static final String CACHE = "app/application.aot";

@@ -7,6 +7,7 @@ import io.groupmembership.operator.cluster.NodeConnections;
 import io.groupmembership.operator.connection.KubernetesClients;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.pod.PodInformer;
+import io.groupmembership.operator.settings.DefaultImage;
 import io.groupmembership.operator.settings.OperatorSettings;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
@@ -57,6 +58,11 @@ public class OperatorParts {
             ClusterReconciler.ClusterGroups groups,
             OperatorSettings settings) {
         return new ClusterReconciler(
-                kubernetes, connections, events, groups, settings.nodeImage(), InstantSource.system());
+                kubernetes,
+                connections,
+                events,
+                groups,
+                DefaultImage.of(settings.nodeImage(), settings),
+                InstantSource.system());
     }
 }

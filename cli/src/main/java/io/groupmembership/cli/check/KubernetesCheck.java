@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether Kubernetes can run the operator, or how the installed operator and its clusters are doing. */
@@ -62,7 +64,10 @@ final class KubernetesCheck {
     List<Finding> run() {
         try {
             int minor = version();
-            kubelets();
+            if (may("list", "nodes")) {
+                kubelets();
+                architectures();
+            }
             if (kubectl("get", "crd", "groupmembershipclusters.groupmembership.io", "--ignore-not-found", "-o", "name")
                     .isBlank()) {
                 beforeInstall();
@@ -104,9 +109,7 @@ final class KubernetesCheck {
 
     /** Kubernetes issue 136910 concerns pods whose native sidecar has a startup probe, as ours usually has. */
     private void kubelets() {
-        if (!may("list", "nodes")) {
-            return;
-        }
+
         List<String> faulty = kubectl(
                         "get",
                         "nodes",
@@ -124,6 +127,30 @@ final class KubernetesCheck {
                             + (faulty.size() > MAX_NAMED ? " and " + (faulty.size() - MAX_NAMED) + " more" : ""),
                     "upgrade these kubelets to 1.35.4 or newer"));
         }
+    }
+
+    /** The sidecar starts first, so a labelled pod does not run at all on a machine for which it has no image. */
+    private void architectures() {
+        Map<String, List<String>> machines = kubectl(
+                        "get",
+                        "nodes",
+                        "-o",
+                        "jsonpath={range .items[*]}{.status.nodeInfo.operatingSystem}/{.status.nodeInfo.architecture} {.metadata.name}{\"\\n\"}{end}")
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .filter(words -> words.length == 2)
+                .collect(Collectors.groupingBy(
+                        words -> words[0], TreeMap::new, Collectors.mapping(words -> words[1], Collectors.toList())));
+        machines.forEach((platform, names) -> {
+            String which = Count.of(names.size(), "machine") + " with " + platform + ": " + named(names);
+            if (!List.of("linux/amd64", "linux/arm64").contains(platform)) {
+                findings.add(Finding.warning(
+                        "there are no images for " + which,
+                        "keep nodes, the operator and labelled pods away from them with a nodeSelector"));
+            } else if (machines.size() > 1) {
+                findings.add(Finding.ok(which + "; the images of gm push run there"));
+            }
+        });
     }
 
     // ---- before the installation
@@ -293,7 +320,8 @@ final class KubernetesCheck {
      */
     private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins) {
         private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
-                + "|{.spec.initContainers[*].name}|{.status.containerStatuses[*].state.waiting.reason}"
+                + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
+                + " {.status.containerStatuses[*].state.waiting.reason}"
                 + "|{.metadata.labels.groupmembership\\.io/group}"
                 + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
                 + "{\"\\n\"}{end}";
@@ -303,7 +331,7 @@ final class KubernetesCheck {
             return new Pod(
                     fields[0],
                     List.of(fields[1].split(" ", -1)).contains(SIDECAR),
-                    fields[2].replaceFirst(" .*", ""),
+                    fields[2].strip().replaceFirst(" .*", ""),
                     fields[3],
                     fields[4]);
         }

@@ -148,10 +148,25 @@ final class LauncherTest extends FakeRepository {
 
     @Test
     void theHintForAMissingPackageNamesTheCommandThatNeedsIt() throws Exception {
+        assertThat(gm("soak", "kubernetes").err()).contains("sudo apt install", "gcc musl-tools", "./gm soak", "--yes");
+    }
+
+    @Test
+    void aCommandThatNeedsLinuxNamesTheWayThroughAContainer() throws Exception {
+        Files.delete(bin.resolve("uname"));
+        program(bin.resolve("uname"), "echo Darwin");
+
+        assertThat(gm("push", "registry.example.com").err()).contains("gm push needs Linux", "docker run");
+    }
+
+    @Test
+    void aPushAndAReleaseCheckTheirSettingsFirst() throws Exception {
         program(bin.resolve("sed"), "echo 1");
 
-        assertThat(gm("package").err()).contains("sudo apt install gcc musl-tools", "./gm package --yes");
-        assertThat(gm("package", "--yes").err()).contains("install gcc musl-tools with apt-get");
+        assertThat(gm("push", "team").err()).contains("the registry must be HOST");
+        assertThat(gm("push", "registry.example.com", "--pull-secret").err())
+                .contains("--pull-secret must be followed by a name");
+        assertThat(gm("release", "v1").err()).contains("GM_REGISTRY is not set");
     }
 
     @Test

@@ -7,13 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.groupmembership.distribution.Installation.Ended;
 import io.groupmembership.distribution.Installation.Running;
 import io.groupmembership.testing.FreePorts;
-import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The archive alone does the main job: three nodes run, a member joins, is seen, and leaves. */
-@Needs("musl")
 final class ArchiveIT {
     private static final int PORTS_OF_THREE_NODES = 60;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -68,6 +68,18 @@ final class ArchiveIT {
 
         assertThat(installation().await(member).output()).contains("left demo/a ");
         assertThat(members(base + 3)).doesNotContain("\na ").contains("0 members");
+    }
+
+    @Test
+    void nothingForDevelopersIsShipped() throws IOException {
+        try (JarFile bench =
+                new JarFile(installation().lib().resolve("cli/bench.jar").toFile())) {
+            assertThat(bench.stream().map(JarEntry::getName)).noneMatch(name -> name.contains("/training/Train"));
+        }
+        Path manual = installation().lib().resolveSibling("manual");
+        assertThat(manual.resolve("docs/start.md")).exists();
+        assertThat(manual.resolve("tests")).doesNotExist();
+        assertThat(manual.resolve("README.md")).content().doesNotContain("](CONTRIBUTING.md");
     }
 
     @Test

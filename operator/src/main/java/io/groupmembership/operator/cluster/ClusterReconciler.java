@@ -14,6 +14,7 @@ import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.Ownership;
+import io.groupmembership.operator.settings.DefaultImage;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
@@ -82,7 +83,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private final NodeConnections connections;
     private final EventWriter events;
     private final ClusterGroups groups;
-    private final String defaultImage;
+    private final DefaultImage defaultImage;
     private final InstantSource clock;
 
     /** @param defaultImage of the nodes, if the spec names none */
@@ -91,7 +92,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             NodeConnections connections,
             EventWriter events,
             ClusterGroups groups,
-            String defaultImage,
+            DefaultImage defaultImage,
             InstantSource clock) {
         this.platform = new Platform(kubernetes);
         this.observer = new ClusterObserver(kubernetes);

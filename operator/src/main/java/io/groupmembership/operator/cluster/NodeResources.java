@@ -39,12 +39,12 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupMembershipClusterSpec.ServiceType;
-import io.groupmembership.crds.ImagePullPolicy;
 import io.groupmembership.crds.Scheduling;
 import io.groupmembership.crds.Security;
 import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,13 +78,14 @@ final class NodeResources {
 
     private final GroupMembershipCluster cluster;
     private final ClusterNames names;
+    private final DefaultImage defaultImage;
     private final String image;
     private final SecurityInUse inUse;
     private final NodeSecurity security;
     private final boolean userChosen;
 
     /** @param userChosen whether Kubernetes chooses the user and group of the pods */
-    NodeResources(GroupMembershipCluster cluster, String defaultImage, boolean userChosen) {
+    NodeResources(GroupMembershipCluster cluster, DefaultImage defaultImage, boolean userChosen) {
         this(
                 cluster,
                 defaultImage,
@@ -93,19 +94,20 @@ final class NodeResources {
     }
 
     private NodeResources(
-            GroupMembershipCluster cluster, String defaultImage, boolean userChosen, SecurityInUse inUse) {
+            GroupMembershipCluster cluster, DefaultImage defaultImage, boolean userChosen, SecurityInUse inUse) {
         this.inUse = inUse;
         this.userChosen = userChosen;
         this.cluster = cluster;
         this.names = ClusterNames.of(ClusterKey.of(cluster));
         String wanted = cluster.getSpec().image();
-        this.image = wanted == null ? defaultImage : wanted;
+        this.image = wanted == null ? defaultImage.name() : wanted;
+        this.defaultImage = defaultImage;
         this.security = new NodeSecurity(cluster.getSpec(), names, inUse);
     }
 
     /** The same objects, with the security that the nodes may have now. */
     NodeResources with(SecurityInUse next) {
-        return new NodeResources(cluster, image, userChosen, next);
+        return new NodeResources(cluster, defaultImage, userChosen, next);
     }
 
     /** Publishes each node's name as soon as it has an address, because nodes need it before they are ready. */
@@ -344,12 +346,14 @@ final class NodeResources {
                 .withTolerations(scheduling.tolerations())
                 .withPriorityClassName(scheduling.priorityClassName())
                 .withTopologySpreadConstraints(spread(scheduling, spreadRelaxed))
-                .withImagePullSecrets(spec.imagePullSecrets())
+                .withImagePullSecrets(defaultImage.secrets(spec.imagePullSecrets()))
                 .withSecurityContext(securityContext())
                 .addNewContainer()
                 .withName("node")
                 .withImage(image)
-                .withImagePullPolicy(pullPolicy(spec.imagePullPolicyOrDefault()))
+                .withImagePullPolicy(defaultImage
+                        .policy(spec.image(), spec.imagePullPolicyOrDefault())
+                        .value())
                 .withPorts(containerPorts())
                 .addNewEnv()
                 .withName("GM_NODE_ID")
@@ -463,14 +467,6 @@ final class NodeResources {
                 .withContainerPort(port)
                 .withProtocol(protocol)
                 .build();
-    }
-
-    private static String pullPolicy(ImagePullPolicy policy) {
-        return switch (policy) {
-            case ALWAYS -> "Always";
-            case IF_NOT_PRESENT -> "IfNotPresent";
-            case NEVER -> "Never";
-        };
     }
 
     private ObjectMeta meta(String name) {

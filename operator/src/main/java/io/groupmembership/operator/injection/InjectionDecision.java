@@ -115,8 +115,9 @@ public sealed interface InjectionDecision {
         Heartbeat heartbeat = known.groups().apply(group).spec().heartbeatIn(cluster.getSpec());
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
-        String image = template.image() == null ? settings.sidecarImage() : template.image();
-        MemberOptions options = MemberOptions.read(pod, Launcher.isCurrent(image, settings.sidecarImage()));
+        String image = template.image() == null ? settings.sidecarImage().name() : template.image();
+        MemberOptions options = MemberOptions.read(
+                pod, Launcher.isCurrent(image, settings.sidecarImage().name()));
         SidecarPorts ports = SidecarPorts.of(pod);
         boolean forwardsProbes = options.whileLeader()
                 .filter(run -> !run.probes().declared().isEmpty())
@@ -140,8 +141,8 @@ public sealed interface InjectionDecision {
                 key,
                 SidecarIdentity.of(key, cluster.getSpec().securityOrDefault()),
                 image,
-                template.imagePullPolicyOrDefault(),
-                template.imagePullSecrets(),
+                settings.sidecarImage().policy(template.image(), template.imagePullPolicyOrDefault()),
+                settings.sidecarImage().secrets(template.imagePullSecrets()),
                 SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),

@@ -1,4 +1,6 @@
 package io.groupmembership.operator.injection;
 
+import io.groupmembership.operator.settings.DefaultImage;
+
 /** @param sidecarImage the default if a cluster names none */
-public record InjectionSettings(String sidecarImage, boolean allowsKubeSystem) {}
+public record InjectionSettings(DefaultImage sidecarImage, boolean allowsKubeSystem) {}

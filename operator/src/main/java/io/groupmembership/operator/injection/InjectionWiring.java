@@ -1,6 +1,7 @@
 package io.groupmembership.operator.injection;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.groupmembership.operator.settings.DefaultImage;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.quarkus.arc.DefaultBean;
 import io.quarkus.runtime.StartupEvent;
@@ -22,7 +23,7 @@ class InjectionWiring {
     @Singleton
     @DefaultBean
     InjectionSettings settings(OperatorSettings settings) {
-        return new InjectionSettings(settings.sidecarImage(), settings.allowKubeSystem());
+        return new InjectionSettings(DefaultImage.of(settings.sidecarImage(), settings), settings.allowKubeSystem());
     }
 
     @Produces

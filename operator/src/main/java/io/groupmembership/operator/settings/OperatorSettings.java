@@ -6,6 +6,7 @@ import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import io.smallrye.config.WithName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,6 +24,9 @@ public interface OperatorSettings {
     /** The image of sidecars, if a cluster names none. */
     @WithDefault("docker.io/groupmembership/sidecar:${quarkus.application.version}")
     String sidecarImage();
+
+    /** The pull Secrets of nodes and sidecars, if a cluster names none; separated by commas. */
+    Optional<List<String>> imagePullSecrets();
 
     /** The namespace of the operator and its webhook, where the operators also elect their leader. */
     @WithName("namespace")

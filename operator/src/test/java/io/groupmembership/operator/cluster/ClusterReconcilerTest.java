@@ -1,6 +1,7 @@
 package io.groupmembership.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -20,6 +21,7 @@ import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodList;
+import io.groupmembership.operator.settings.DefaultImage;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.RegisteredController;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics;
@@ -63,7 +65,7 @@ class ClusterReconcilerTest {
                         clock),
                 new EventWriter(kubernetes, "operator", clock),
                 looks,
-                "node:1",
+                new DefaultImage("node:1"),
                 clock);
         RegisteredController<GroupMembershipCluster> registered = operator.register(clusters);
         operator.start();

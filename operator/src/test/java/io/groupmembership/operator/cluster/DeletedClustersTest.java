@@ -18,6 +18,7 @@ import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodList;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ class DeletedClustersTest {
         kubernetes.resource(there).create();
         for (GroupMembershipCluster cluster : List.of(there, gone)) {
             kubernetes
-                    .resource(new NodeResources(cluster, "node:1", false).accessReviews())
+                    .resource(new NodeResources(cluster, new DefaultImage("node:1"), false).accessReviews())
                     .create();
             kubernetes.resource(bundle(cluster)).create();
         }
@@ -87,7 +88,7 @@ class DeletedClustersTest {
     void anOperatorOfChosenNamespacesLeavesTheClustersOfOthersAlone() {
         GroupMembershipCluster gone = cluster("gone");
         kubernetes
-                .resource(new NodeResources(gone, "node:1", false).accessReviews())
+                .resource(new NodeResources(gone, new DefaultImage("node:1"), false).accessReviews())
                 .create();
         kubernetes.resource(bundle(gone)).create();
 
@@ -103,7 +104,7 @@ class DeletedClustersTest {
         GroupMembershipCluster waiting = cluster("waiting");
         for (GroupMembershipCluster cluster : List.of(moved, waiting)) {
             kubernetes.resource(cluster).create();
-            ClusterRoleBinding now = new NodeResources(cluster, "node:1", false).accessReviews();
+            ClusterRoleBinding now = new NodeResources(cluster, new DefaultImage("node:1"), false).accessReviews();
             String name = now.getMetadata().getName().replace("groupmembership-node-reviews", "groupmembership-node");
             kubernetes
                     .resource(new ClusterRoleBindingBuilder(now)
@@ -114,7 +115,7 @@ class DeletedClustersTest {
                     .create();
         }
         kubernetes
-                .resource(new NodeResources(moved, "node:1", false).accessReviews())
+                .resource(new NodeResources(moved, new DefaultImage("node:1"), false).accessReviews())
                 .create();
 
         new DeletedClusters(kubernetes, WatchedNamespaces.ALL, Set::of, _ -> {}).sweep();

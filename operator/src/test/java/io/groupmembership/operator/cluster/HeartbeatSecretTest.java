@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.operator.settings.DefaultImage;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -26,7 +27,7 @@ class HeartbeatSecretTest {
     private static NodeResources resources() {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("shop", "demo", GroupMembershipClusterSpec.EMPTY);
         cluster.getMetadata().setUid(UID);
-        return new NodeResources(cluster, "image", false);
+        return new NodeResources(cluster, new DefaultImage("image"), false);
     }
 
     private static ClusterSecrets secrets(Secret secret) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class NetworkPolicyTest {
         NetworkPolicy policy = policies("samples/network-policy-nodes.yaml").getFirst();
         GroupMembershipCluster cluster = sample(GroupMembershipCluster.class, "cluster.yaml");
         cluster.getMetadata().setNamespace("somewhere");
-        NodeResources nodes = new NodeResources(cluster, "image", false);
+        NodeResources nodes = new NodeResources(cluster, new DefaultImage("image"), false);
 
         assertThat(policy.getSpec().getPodSelector().getMatchLabels())
                 .isEqualTo(nodes.statefulSet(3).getSpec().getSelector().getMatchLabels());
@@ -76,7 +77,7 @@ class NetworkPolicyTest {
     private static Map<String, String> nodeLabels() throws IOException {
         GroupMembershipCluster cluster = sample(GroupMembershipCluster.class, "cluster.yaml");
         cluster.getMetadata().setNamespace("somewhere");
-        return new NodeResources(cluster, "image", false)
+        return new NodeResources(cluster, new DefaultImage("image"), false)
                 .statefulSet(3)
                 .getSpec()
                 .getTemplate()

@@ -13,6 +13,7 @@ import io.groupmembership.crds.AllowedNamespaces;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Security;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,7 +29,7 @@ class NodeSecurityTest {
 
     private static PodSpec pod(GroupMembershipClusterSpec.Builder spec) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("shop", "main", spec.build());
-        return new NodeResources(cluster, "image", false)
+        return new NodeResources(cluster, new DefaultImage("image"), false)
                 .statefulSet(3)
                 .getSpec()
                 .getTemplate()

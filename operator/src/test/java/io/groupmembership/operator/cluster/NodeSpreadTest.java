@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,9 @@ class NodeSpreadTest {
     private static final String UNSCHEDULABLE = NodeSeen.UNSCHEDULABLE;
 
     private final NodeResources wanted = new NodeResources(
-            GroupMembershipCluster.of("default", "demo", GroupMembershipClusterSpec.EMPTY), "node:1", false);
+            GroupMembershipCluster.of("default", "demo", GroupMembershipClusterSpec.EMPTY),
+            new DefaultImage("node:1"),
+            false);
 
     private Optional<StatefulSet> statefulSet(boolean relaxed) {
         return Optional.of(wanted.statefulSet(3, relaxed));

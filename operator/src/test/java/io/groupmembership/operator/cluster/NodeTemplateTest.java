@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Scheduling;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class NodeTemplateTest {
                             .env(List.of(new EnvVar("GM_TRACES", "http://collector:4318", null)))
                             .scheduling(new Scheduling(null, NOT_ON_SPOT_MACHINES, null, null, null))
                             .build()),
-            "node:1",
+            new DefaultImage("node:1"),
             false);
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.operator.settings.DefaultImage;
 import org.junit.jupiter.api.Test;
 
 class NodeUserTest {
@@ -28,7 +29,7 @@ class NodeUserTest {
 
     private static PodSecurityContext context(boolean userChosen) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("shop", "demo", GroupMembershipClusterSpec.EMPTY);
-        return new NodeResources(cluster, "node:1", userChosen)
+        return new NodeResources(cluster, new DefaultImage("node:1"), userChosen)
                 .statefulSet(3, false)
                 .getSpec()
                 .getTemplate()

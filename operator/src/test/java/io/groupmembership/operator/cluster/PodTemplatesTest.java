@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,8 @@ class PodTemplatesTest {
 
     private static StatefulSet wanted(String image, boolean relaxed) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("default", "demo", GroupMembershipClusterSpec.EMPTY);
-        return new StatefulSetBuilder(new NodeResources(cluster, image, false).statefulSet(3, relaxed))
+        return new StatefulSetBuilder(
+                        new NodeResources(cluster, new DefaultImage(image), false).statefulSet(3, relaxed))
                 .editMetadata()
                 .withGeneration(1L)
                 .endMetadata()

@@ -12,6 +12,7 @@ import io.groupmembership.operator.injection.InjectionDecision.AlreadyInjected;
 import io.groupmembership.operator.injection.InjectionDecision.Inject;
 import io.groupmembership.operator.injection.InjectionDecision.NotOurs;
 import io.groupmembership.operator.injection.InjectionDecision.Refuse;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class InjectionDecisionTest {
             List.of("expected.yaml", "expected-warnings.txt", "expected-refusal.txt", "expected-untouched.txt");
     private static final InjectionCase PLAINEST = InjectionCase.named("a-pod-of-nothing-but-a-label");
     private static final InjectionSettings SETTINGS =
-            new InjectionSettings("docker.io/groupmembership/sidecar:1", false);
+            new InjectionSettings(new DefaultImage("docker.io/groupmembership/sidecar:1"), false);
 
     static Stream<InjectionCase> cases() throws IOException {
         return InjectionCase.all().stream();
@@ -104,7 +105,8 @@ class InjectionDecisionTest {
                 one.known().groups(),
                 one.known().addresses());
 
-        assertThat(InjectionDecision.of(one.pod(), known, Set.of(), new InjectionSettings("sidecar", true)))
+        assertThat(InjectionDecision.of(
+                        one.pod(), known, Set.of(), new InjectionSettings(new DefaultImage("sidecar"), true)))
                 .isInstanceOfSatisfying(
                         Inject.class,
                         inject -> assertThat(inject.plan().warnings())

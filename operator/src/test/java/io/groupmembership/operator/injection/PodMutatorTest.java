@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.zjsonpatch.JsonPatch;
 import io.groupmembership.operator.injection.InjectionDecision.Inject;
+import io.groupmembership.operator.settings.DefaultImage;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -112,7 +113,10 @@ class PodMutatorTest {
 
     private static InjectionDecision decide(InjectionCase one, Pod pod) throws IOException {
         return InjectionDecision.of(
-                pod, one.known(), one.ofPods(), new InjectionSettings("docker.io/groupmembership/sidecar:1", false));
+                pod,
+                one.known(),
+                one.ofPods(),
+                new InjectionSettings(new DefaultImage("docker.io/groupmembership/sidecar:1"), false));
     }
 
     private static List<String> paths(ArrayNode patch) {
