@@ -107,9 +107,6 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- newer than the platform, until that has it: the test processes of a module share a file, and earlier versions
-           fail if one reads it while another writes it (quarkusio/quarkus#54579) -->
-      <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-test-common</artifactId><version>3.37.0</version></dependency>
       <!-- nothing uses Brotli, and Maven would choose its native library by the machine that builds -->
       <dependency>
         <groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.23.0</version>
