@@ -394,8 +394,9 @@ final class OptionsReader {
 
     private Optional<HostPort> localApi() throws UsageException {
         if (wildcard(valueOr("--listen", "")).isPresent()) {
-            throw new UsageException("--listen: must be one address, such as 127.0.0.1:7117, because whoever reaches it"
-                    + " can lead as this member, or drain it. For balancers, use --probe-listen");
+            throw new UsageException(
+                    "--listen: must be one address, such as 127.0.0.1:7117, because any process that reaches it"
+                            + " can lead as this member, or drain it. For balancers, use --probe-listen");
         }
         return hostPort("--listen");
     }

@@ -109,7 +109,6 @@ final class KubernetesCheck {
 
     /** Kubernetes issue 136910 concerns pods whose native sidecar has a startup probe, as ours usually has. */
     private void kubelets() {
-
         List<String> faulty = kubectl(
                         "get",
                         "nodes",

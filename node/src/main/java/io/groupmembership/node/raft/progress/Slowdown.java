@@ -1,6 +1,8 @@
 package io.groupmembership.node.raft.progress;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how much longer a node that lacks processor time waits for the other nodes. Elections and new connections cost
@@ -8,6 +10,9 @@ import java.time.Duration;
  *
  * <p>The factor doubles, up to {@value #MAX_FACTOR}, after three seconds in which the watchdog often woke up late. It is
  * 1 again after ten seconds without that. A single pause changes nothing.
+ *
+ * <p>That detects a quota, but not busy neighbours, because the scheduler prefers a thread that mostly sleeps. So while
+ * nothing is committed, the factor also doubles after each second in which a thread was waiting for a processor on average.
  */
 final class Slowdown {
     private static final int MAX_FACTOR = 4;
@@ -16,6 +21,17 @@ final class Slowdown {
     private static final long WINDOW_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long RESET_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** Longer than a usual election. */
+    private static final long STALL_NANOS = Duration.ofMillis(1_500).toNanos();
+
+    private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private record Sample(long atNanos, long waitedNanos) {}
+
+    private final LongSupplier waitedNanos;
+    private long commitIndex;
+    private long committedNanos;
+    private @Nullable Sample sample;
     private long wokeNanos;
     private long windowNanos;
     private long starvedNanos;
@@ -23,9 +39,31 @@ final class Slowdown {
     private int lateWakeUps;
     private int factor = 1;
 
-    Slowdown(long nowNanos) {
+    /** @param waitedNanos how long all threads together have waited for a processor so far */
+    Slowdown(LongSupplier waitedNanos, long nowNanos) {
+        this.waitedNanos = waitedNanos;
+        committedNanos = nowNanos;
         wokeNanos = nowNanos;
         windowNanos = nowNanos;
+    }
+
+    void sawCommitIndex(long index, long nowNanos) {
+        Sample last = sample;
+        if (index != commitIndex) {
+            commitIndex = index;
+            committedNanos = nowNanos;
+            sample = null;
+        } else if (last == null ? nowNanos - committedNanos >= STALL_NANOS : nowNanos - last.atNanos >= SAMPLE_NANOS) {
+            sample = new Sample(nowNanos, waitedNanos.getAsLong());
+            if (last != null && sample.waitedNanos - last.waitedNanos >= nowNanos - last.atNanos) {
+                starved(nowNanos);
+            }
+        }
+    }
+
+    private void starved(long nowNanos) {
+        starvedNanos = nowNanos;
+        factor = Math.min(2 * factor, MAX_FACTOR);
     }
 
     /** Returns the factor. */
@@ -36,8 +74,7 @@ final class Slowdown {
         if (nowNanos - windowNanos >= WINDOW_NANOS) {
             // only a few long delays fit into a window
             if (lateWakeUps >= OFTEN || (lateWakeUps > 1 && 3 * lateWakeUps >= wakeUps)) {
-                starvedNanos = nowNanos;
-                factor = Math.min(2 * factor, MAX_FACTOR);
+                starved(nowNanos);
             } else if (nowNanos - starvedNanos >= RESET_NANOS) {
                 factor = 1;
             }

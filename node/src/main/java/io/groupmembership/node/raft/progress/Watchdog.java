@@ -45,12 +45,13 @@ public final class Watchdog implements AutoCloseable {
 
     private void run(RaftServer.Division division, Runnable stepDown) {
         Stalls stalls = new Stalls(System.nanoTime());
-        Slowdown slowdown = new Slowdown(System.nanoTime());
+        Slowdown slowdown = new Slowdown(RunQueue::waitedNanos, System.nanoTime());
         try {
             while (!closed) {
                 stretchTimeouts(division, slowdown.woke(System.nanoTime()));
                 try {
                     look(division, stalls, stepDown);
+                    slowdown.sawCommitIndex(division.getRaftLog().getLastCommittedIndex(), System.nanoTime());
                 } catch (IllegalStateException e) {
                     LOG.debug("the log is closed", e);
                 }

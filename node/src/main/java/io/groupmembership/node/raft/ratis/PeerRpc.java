@@ -52,7 +52,10 @@ public final class PeerRpc implements GrpcServices {
         // it has voted for itself
         node.beforeVote();
         RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-        if (votes.isDead(peer, System.nanoTime())) {
+        int factor = Divisions.of(forced.server(), request.getServerRequest())
+                .map(ElectionTimeout::factor)
+                .orElse(1);
+        if (votes.isDead(peer, factor, System.nanoTime())) {
             reconnect(peer);
         }
         RequestVoteReplyProto reply = grpc.requestVote(request);

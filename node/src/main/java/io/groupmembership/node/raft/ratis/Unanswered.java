@@ -24,11 +24,12 @@ final class Unanswered {
     /**
      * Call this before each request.
      *
+     * @param factor see {@link ElectionTimeout}. Without it, a starved node would never finish a handshake
      * @return whether the peer has been silent for so long that its connection must be replaced
      */
-    boolean isDead(RaftPeerId peer, long nowNanos) {
+    boolean isDead(RaftPeerId peer, int factor, long nowNanos) {
         long since = sinceNanos.computeIfAbsent(peer, _ -> nowNanos);
-        return nowNanos - since >= patienceNanos && sinceNanos.replace(peer, since, nowNanos);
+        return nowNanos - since >= factor * patienceNanos && sinceNanos.replace(peer, since, nowNanos);
     }
 
     /** The peers that have not answered the last request. */

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SlowdownTest {
-    private final Slowdown slowdown = new Slowdown(0);
+    private long waitedNanos;
+    private long commitIndex;
+    private final Slowdown slowdown = new Slowdown(() -> waitedNanos, 0);
     private long nowNanos;
 
     @Test
@@ -22,6 +24,30 @@ class SlowdownTest {
     void aPauseChangesNothing() {
         assertThat(factors(1, 15_000)).containsExactly(1);
         assertThat(factors(100, 110)).containsExactly(1);
+    }
+
+    @Test
+    void busyNeighboursCountOnlyWhileNothingIsCommitted() {
+        assertThat(factorAfter(20, 3, true)).isEqualTo(1);
+        assertThat(factorAfter(2, 3, false)).as("one election").isEqualTo(1);
+        assertThat(factorAfter(2, 3, false)).isEqualTo(4);
+        assertThat(factorAfter(14, 3, true)).isEqualTo(1);
+    }
+
+    @Test
+    void aNodeThatIsOnlyCutOffKeepsItsTimeouts() {
+        assertThat(factorAfter(60, 0, false)).isEqualTo(1);
+    }
+
+    /** The watchdog itself is always on time. */
+    private int factorAfter(int seconds, int waitingThreads, boolean commits) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            factors(1, 100);
+            waitedNanos += waitingThreads * TimeUnit.MILLISECONDS.toNanos(100);
+            commitIndex += commits ? 1 : 0;
+            slowdown.sawCommitIndex(commitIndex, nowNanos);
+        }
+        return slowdown.woke(nowNanos);
     }
 
     private List<Integer> factors(int wakeUps, long millisApart) {

@@ -11,8 +11,10 @@ class UnansweredTest {
 
     private final Unanswered unanswered = new Unanswered(Duration.ofSeconds(1));
 
+    private int factor = 1;
+
     private boolean requestAt(long millis) {
-        return unanswered.isDead(NODE, Duration.ofMillis(millis).toNanos());
+        return unanswered.isDead(NODE, factor, Duration.ofMillis(millis).toNanos());
     }
 
     @Test
@@ -22,6 +24,15 @@ class UnansweredTest {
         assertThat(requestAt(1_100)).isTrue();
         assertThat(requestAt(1_900)).isFalse();
         assertThat(requestAt(2_100)).isTrue();
+    }
+
+    @Test
+    void aStarvedNodeGivesEachConnectionMoreTime() {
+        factor = 4;
+
+        assertThat(requestAt(0)).isFalse();
+        assertThat(requestAt(3_900)).isFalse();
+        assertThat(requestAt(4_100)).isTrue();
     }
 
     @Test

@@ -71,7 +71,11 @@ class UpTlsIT {
         List<String> arguments = new ArrayList<>(List.of("up", "--detach", "--ready-timeout", "80s"));
         arguments.addAll(List.of("--data", data().toString(), "--base-port", String.valueOf(basePort)));
         arguments.addAll(List.of(options));
-        return GmRun.of(directory, Map.of(), arguments.toArray(String[]::new));
+        // four new nodes share one scheduling group beside other tests, and a command would fail during an election
+        return GmRun.of(
+                directory,
+                Map.of("GM_NODE_JAVA_OPTIONS", "-Dgm.election-timeout=2s"),
+                arguments.toArray(String[]::new));
     }
 
     private static String done(String... arguments) throws IOException, InterruptedException {
