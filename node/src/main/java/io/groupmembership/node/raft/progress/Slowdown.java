@@ -21,14 +21,18 @@ final class Slowdown {
     private static final long WINDOW_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long RESET_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Longer than a usual election. */
-    private static final long STALL_NANOS = Duration.ofMillis(1_500).toNanos();
+    /** Nodes that start together keep the processors busy for a while, which is no reason to slow their elections. */
+    private static final long START_NANOS = Duration.ofSeconds(15).toNanos();
+
+    /** Longer than two usual elections. */
+    private static final long STALL_NANOS = Duration.ofSeconds(3).toNanos();
 
     private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private record Sample(long atNanos, long waitedNanos) {}
 
     private final LongSupplier waitedNanos;
+    private final long startedNanos;
     private long commitIndex;
     private long committedNanos;
     private @Nullable Sample sample;
@@ -42,6 +46,7 @@ final class Slowdown {
     /** @param waitedNanos how long all threads together have waited for a processor so far */
     Slowdown(LongSupplier waitedNanos, long nowNanos) {
         this.waitedNanos = waitedNanos;
+        startedNanos = nowNanos;
         committedNanos = nowNanos;
         wokeNanos = nowNanos;
         windowNanos = nowNanos;
@@ -49,7 +54,7 @@ final class Slowdown {
 
     void sawCommitIndex(long index, long nowNanos) {
         Sample last = sample;
-        if (index != commitIndex) {
+        if (index != commitIndex || nowNanos - startedNanos < START_NANOS) {
             commitIndex = index;
             committedNanos = nowNanos;
             sample = null;

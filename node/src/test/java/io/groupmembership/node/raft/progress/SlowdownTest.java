@@ -28,8 +28,9 @@ class SlowdownTest {
 
     @Test
     void busyNeighboursCountOnlyWhileNothingIsCommitted() {
+        assertThat(factorAfter(15, 3, false)).as("the start").isEqualTo(1);
         assertThat(factorAfter(20, 3, true)).isEqualTo(1);
-        assertThat(factorAfter(2, 3, false)).as("one election").isEqualTo(1);
+        assertThat(factorAfter(3, 3, false)).as("two elections").isEqualTo(1);
         assertThat(factorAfter(2, 3, false)).isEqualTo(4);
         assertThat(factorAfter(14, 3, true)).isEqualTo(1);
     }
