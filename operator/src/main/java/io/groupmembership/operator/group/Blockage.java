@@ -98,14 +98,16 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
                         .anyMatch(rule ->
                                 DNS_PORTS.stream().anyMatch(port -> hasPort(rule.getPorts(), "UDP", port, "dns")));
         if (isOut && !(calls && resolves)) {
+            // without the second policy, the pod would join and be removed
+            String remedy = remedy(pod, ofEgress, "egress") + (hears ? "" : " && " + remedy(pod, ofIngress, "ingress"));
             return Optional.of(finding(
-                    pod,
                     ofEgress,
                     "may keep pod " + pod.name() + " from reaching " + (calls ? "DNS" : "the nodes"),
-                    "egress"));
+                    remedy));
         }
         return isSilent && !hears
-                ? Optional.of(finding(pod, ofIngress, "may block the heartbeats to pod " + pod.name(), "ingress"))
+                ? Optional.of(finding(
+                        ofIngress, "may block the heartbeats to pod " + pod.name(), remedy(pod, ofIngress, "ingress")))
                 : Optional.empty();
     }
 
@@ -166,8 +168,7 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
     }
 
     /** The remedy selects only pods that are isolated already, because it would cut off all others. */
-    private Finding finding(PodInfo pod, List<Policy> isolating, String effect, String direction) {
-        Policy policy = Collections.min(isolating, Comparator.comparing(Policy::name));
+    private String remedy(PodInfo pod, List<Policy> isolating, String direction) {
         boolean isIngress = direction.equals("ingress");
         ObjectNode remedy = JSON.createObjectNode()
                 .put("apiVersion", "networking.k8s.io/v1")
@@ -178,7 +179,7 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
         ObjectNode spec = remedy.putObject("spec");
         spec.set(
                 "podSelector",
-                JSON.valueToTree(new LabelSelectorBuilder(policy.selector())
+                JSON.valueToTree(new LabelSelectorBuilder(first(isolating).selector())
                         .addToMatchLabels(MemberPod.GROUP_LABEL, pod.group())
                         .build()));
         spec.putArray("policyTypes").add(isIngress ? "Ingress" : "Egress");
@@ -200,12 +201,19 @@ record Blockage(ClusterKey cluster, Map<String, String> nodesNamespace) {
                 ObjectNode _ = addRule(rules, port, port);
             }
         }
+        return "echo '" + remedy + "' | kubectl apply -f -";
+    }
+
+    private static Policy first(List<Policy> policies) {
+        return Collections.min(policies, Comparator.comparing(Policy::name));
+    }
+
+    private static Finding finding(List<Policy> isolating, String effect, String remedy) {
         return new Finding(
                 GroupStatus.NETWORK_BLOCKED,
                 Status.TRUE,
                 "NetworkPolicy",
-                "NetworkPolicy " + policy.name + " " + effect + ". To allow that, run: echo '" + remedy
-                        + "' | kubectl apply -f -");
+                "NetworkPolicy " + first(isolating).name + " " + effect + ". To allow that, run: " + remedy);
     }
 
     private static ObjectNode addRule(ArrayNode rules, int tcp, int udp) {

@@ -9,10 +9,13 @@ import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodInfo;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,6 +64,20 @@ class BlockageTest {
         assertThat(BLOCKAGE.atNodes(POD, Map.of("team", "shop"), List.of(policy))
                         .isPresent())
                 .isEqualTo(blocks);
+    }
+
+    @Test
+    void oneRemedyOpensBothDirections() {
+        List<Blockage.Policy> policies = new ArrayList<>(
+                List.of(policy("metadata: {namespace: shop, name: deny}\nspec: {policyTypes: [Ingress, Egress]}")));
+        String message = BLOCKAGE.of(POD, false, true, policies).orElseThrow().message();
+
+        Pattern.compile("echo '([^']*)'")
+                .matcher(message)
+                .results()
+                .forEach(found -> policies.add(policy(found.group(1))));
+
+        assertThat(BLOCKAGE.of(POD, true, true, policies)).isEmpty();
     }
 
     @ParameterizedTest
