@@ -11,6 +11,7 @@
     <!-- the label org.opencontainers.image.source, if you publish the images -->
     <image.source/>
     <!-- false: no AOT caches, so no training -->
+    <image.registry>none</image.registry>
     <image.cache>true</image.cache>
     <!-- true: no images at all -->
     <image.skip>false</image.skip>
@@ -44,6 +45,22 @@
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>no-push</id><goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireProperty>
+                  <property>image.registry</property><regex>none</regex>
+                  <regexMessage>Maven does not push the images: run ./gm push REGISTRY</regexMessage>
+                </requireProperty>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Helm and Kustomize read these files without a build, so the version is copied into them -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>

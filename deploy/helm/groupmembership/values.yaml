@@ -66,8 +66,7 @@ webhook:
   tolerations: []
   priorityClassName: ""
 
-# Policies for the operator and the webhook; deploy/samples has some for the nodes of a cluster. Their enforcement is
-# not tested: see docs/kubernetes.md.
+# Policies for the operator and the webhook; deploy/samples has some for the nodes of a cluster.
 networkPolicies:
   enabled: false
   # The ports of the API server: that of the Service kubernetes, and the one on which the API server itself listens.

@@ -258,7 +258,7 @@ final class KubernetesCheck {
         boolean possible = minor >= LEAST_MINOR_WITH_POLICIES;
         String bound = possible ? kubectl("get", "validatingadmissionpolicybindings", "-o", "name") : "";
         String advice = possible
-                ? "apply the chart or deploy/kustomize/base again"
+                ? "apply the chart or your kustomization again"
                 : "upgrade to Kubernetes 1." + LEAST_MINOR_WITH_POLICIES + ", and then install the admission policies";
         if (!bound.contains("/groupmembership-sharing")) {
             findings.add(Finding.warning(

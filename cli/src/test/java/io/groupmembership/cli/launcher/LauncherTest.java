@@ -166,6 +166,8 @@ final class LauncherTest extends FakeRepository {
         assertThat(gm("push", "team").err()).contains("the registry must be HOST");
         assertThat(gm("push", "registry.example.com", "--pull-secret").err())
                 .contains("--pull-secret must be followed by a name");
+        assertThat(gm("push", "registry.example.com", "--namespace=a.b").err()).contains("without dots");
+        assertThat(gm("push", "registry.example.com", "-Dimage.skip").err()).contains("an earlier build");
         assertThat(gm("release", "v1").err()).contains("GM_REGISTRY is not set");
     }
 

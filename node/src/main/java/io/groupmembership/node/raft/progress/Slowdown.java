@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * 1 again after ten seconds without that. A single pause changes nothing.
  *
  * <p>That detects a quota, but not busy neighbours, because the scheduler prefers a thread that mostly sleeps. So while
- * nothing is committed, the factor also doubles after each second in which a thread was waiting for a processor on average.
+ * nothing is committed, the factor also doubles after each second in which the threads together waited a second for
+ * a processor. A healthy cluster commits with every tick.
  */
 final class Slowdown {
     private static final int MAX_FACTOR = 4;
