@@ -178,6 +178,7 @@
             <outputName>sbom.cdx</outputName>
             <!-- nothing of this build is deployed to a repository, and all of it is shipped -->
             <skipNotDeployed>false</skipNotDeployed>
+            <excludeArtifactId>groupmembership-testing,groupmembership-e2e,groupmembership-e2e-client,groupmembership-e2e-kubernetes</excludeArtifactId>
             <includeBomSerialNumber>false</includeBomSerialNumber>
           </configuration>
         </plugin>

@@ -11,10 +11,11 @@
     <!-- the label org.opencontainers.image.source, if you publish the images -->
     <image.source/>
     <!-- false: no AOT caches, so no training -->
-    <image.registry>none</image.registry>
     <image.cache>true</image.cache>
     <!-- true: no images at all -->
     <image.skip>false</image.skip>
+    <!-- earlier releases pushed with this; any other value is refused -->
+    <image.registry>none</image.registry>
   </properties>
   <dependencies>
     <!-- only for the order of the build -->

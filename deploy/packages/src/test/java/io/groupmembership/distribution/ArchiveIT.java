@@ -71,6 +71,15 @@ final class ArchiveIT {
     }
 
     @Test
+    void theAgentsJarHasTheShippedLauncher() throws IOException {
+        Path cli = installation().lib().resolve("cli");
+        try (JarFile agent = new JarFile(cli.resolve("agent.jar").toFile())) {
+            assertThat(agent.getInputStream(agent.getEntry("io/groupmembership/sidecar/command/gm-launcher")))
+                    .hasBinaryContent(Files.readAllBytes(cli.resolve("gm-launcher")));
+        }
+    }
+
+    @Test
     void nothingForDevelopersIsShipped() throws IOException {
         try (JarFile bench =
                 new JarFile(installation().lib().resolve("cli/bench.jar").toFile())) {

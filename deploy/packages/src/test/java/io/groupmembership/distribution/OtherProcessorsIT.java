@@ -10,22 +10,29 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Under qemu, each image starts on an old processor and on another maker's, and the other architecture survives a failover. */
 @Tag("long")
+@Isolated("an emulated node needs a whole core to keep its lease")
 @Needs({"root", "ip"})
 class OtherProcessorsIT {
+    /** Each takes minutes, and PortableCacheTest guards against the known cause of a crash on another processor. */
+    static List<String> runs() {
+        return Boolean.getBoolean("gm.soak")
+                ? List.of(
+                        "start amd64 Nehalem",
+                        "start amd64 EPYC-Milan",
+                        "start arm64 cortex-a53",
+                        "start arm64 neoverse-n1",
+                        "failover")
+                : List.of("failover");
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "start amd64 Nehalem",
-                "start amd64 EPYC-Milan",
-                "start arm64 cortex-a53",
-                "start arm64 neoverse-n1",
-                "failover"
-            })
+    @MethodSource("runs")
     void itRunsUnderEmulation(String arguments, @TempDir Path directory) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of("src/test/emulate", System.getProperty("gm.version"), directory.toString()));
