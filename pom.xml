@@ -41,12 +41,11 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- what the product stands on -->
-    <quarkus.platform.version>3.33.2.1</quarkus.platform.version>
+    <quarkus.platform.version>3.36.1</quarkus.platform.version>
     <netty.version>4.1.141.Final</netty.version>
     <jackson.version>2.21.9</jackson.version>
     <ratis.version>3.3.0</ratis.version>
     <josdk.version>5.3.2</josdk.version>
-    <fabric8.version>7.7.0</fabric8.version>
     <jctools.version>4.0.6</jctools.version>
     <stork.version>2.7.9</stork.version>
     <spring-boot.version>4.0.0</spring-boot.version>
@@ -107,6 +106,9 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- newer than the platform, until that has it: the test processes of a module share a file, and earlier versions
+           fail if one reads it while another writes it (quarkusio/quarkus#54579) -->
+      <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-test-common</artifactId><version>3.37.0</version></dependency>
       <!-- nothing uses Brotli, and Maven would choose its native library by the machine that builds -->
       <dependency>
         <groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.23.0</version>
@@ -118,8 +120,6 @@
       <!-- these have security fixes that the platform's versions lack; the first import wins -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- the Operator SDK needs a newer one than the platform has -->
-      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.quarkus.platform</groupId><artifactId>quarkus-bom</artifactId><version>${quarkus.platform.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId><version>${project.version}</version></dependency>
