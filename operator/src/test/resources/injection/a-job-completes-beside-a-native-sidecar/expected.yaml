@@ -23,7 +23,7 @@
 - op: replace
   path: /spec/initContainers/0/env/7/value
   value: $(GM_POD_IP):7118
-- op: add
+- op: copy
+  from: /spec/initContainers/0/imagePullPolicy
   path: /spec/restartPolicy
-  value: Never
 

@@ -10,6 +10,9 @@
   path: /spec/initContainers/0/image
   value: registry.example/groupmembership/sidecar:7
 - op: replace
+  path: /spec/initContainers/0/imagePullPolicy
+  value: IfNotPresent
+- op: replace
   path: /spec/initContainers/0/resources/limits/memory
   value: 128Mi
 - op: add

@@ -74,7 +74,7 @@
       medium: Memory
       sizeLimit: 1Mi
     name: groupmembership-launcher
-- op: add
+- op: copy
+  from: /spec/initContainers/0/imagePullPolicy
   path: /spec/restartPolicy
-  value: Never
 

@@ -128,6 +128,9 @@
 - op: replace
   path: /spec/initContainers/0/image
   value: mirror.example:5000/sidecar:0.3.0
+- op: replace
+  path: /spec/initContainers/0/imagePullPolicy
+  value: IfNotPresent
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
