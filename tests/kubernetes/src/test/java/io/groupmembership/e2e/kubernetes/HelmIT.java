@@ -53,7 +53,8 @@ class HelmIT {
 
     @Test
     void theChartsAreTheManifests() {
-        Map<String, JsonNode> manifests = objects(kubernetes.kustomize("deploy/kustomize/loaded-images")); Map<String, JsonNode> charts = objects(system());
+        Map<String, JsonNode> manifests = objects(kubernetes.kustomize("deploy/kustomize/loaded-images"));
+        Map<String, JsonNode> charts = objects(system());
         charts.putAll(crds());
 
         assertThat(manifests.remove("Namespace/" + SYSTEM)).isNotNull();
