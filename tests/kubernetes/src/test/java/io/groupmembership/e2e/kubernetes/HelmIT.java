@@ -328,13 +328,15 @@ class HelmIT {
 
     @Test
     void kubernetes129GetsEverythingButTheAdmissionPolicies() {
-        Map<String, JsonNode> expected = objects(system());
+        // that kustomization is a base for overlays with a registry
+        String pulls = "--set=image.pullPolicy=IfNotPresent";
+        Map<String, JsonNode> expected = objects(system(pulls));
         Map<String, JsonNode> manifests = objects(kubernetes.kustomize("deploy/kustomize/kubernetes-1.29"));
         manifests.keySet().removeIf(name -> name.matches("(Namespace|CustomResourceDefinition)/.*"));
 
         assertThat(expected.keySet().removeIf(name -> name.startsWith("ValidatingAdmissionPolicy")))
                 .isTrue();
-        assertThat(objects(system("--kube-version", "1.29.8-eks-1"))).isEqualTo(expected);
+        assertThat(objects(system(pulls, "--kube-version", "1.29.8-eks-1"))).isEqualTo(expected);
         assertThat(manifests).isEqualTo(expected);
     }
 
