@@ -42,6 +42,7 @@ public final class PatchedGrpcTransport implements RpcType {
                                     .intercept(new JoiningNode(replies::server))
                                     .intercept(new UnknownCandidate(replies::server))
                                     .intercept(new LateSnapshot(replies::server))
+                                    .intercept(new FirstEntryCommit())
                                     .intercept(new AbandonedSnapshots(replies::server)),
                             replies::server)
                     : server;

@@ -183,6 +183,19 @@ class JoiningNodeTest {
                 .hasSize(2);
     }
 
+    /** The same happens to a founder that has led for a moment, and has written the first entry only to its own log. */
+    @Test
+    void aHeartbeatDoesNotCommitTheFirstEntryOfADeposedLeader() throws Exception {
+        assertThat(send(after(-1).setLeaderTerm(TERM + 1).setLeaderCommit(3))).isEqualTo(AppendResult.SUCCESS);
+
+        AppendEntriesRequestProto.Builder replacement =
+                configuration(0, LEADER).setLeaderTerm(TERM + 1).setLeaderCommit(3);
+        replacement.getEntriesBuilder(0).setTerm(TERM + 1);
+        assertThat(send(replacement)).isEqualTo(AppendResult.SUCCESS);
+        assertThat(division.getRaftLog().getLastEntryTermIndex().getTerm()).isEqualTo(TERM + 1);
+        assertThat(division.getRaftLog().getLastCommittedIndex()).isZero();
+    }
+
     private boolean vote(RaftPeer of, boolean preVote) {
         return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
                 .requestVote(RequestVoteRequestProto.newBuilder()
