@@ -29,7 +29,8 @@ import java.util.function.Function;
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
  * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
- * is three numbers: the joins so far, the members without a stream, and the leases lost so far.
+ * is three numbers: the joins so far, the members that lack a lease or a stream that they need, and
+ * the leases lost so far.
  */
 public final class ScriptedCrowd {
     private static final int GROUP_SIZE = 100;
@@ -92,7 +93,7 @@ public final class ScriptedCrowd {
         }
         callers.acquire(CALLERS);
         return joined.sum() + " "
-                + members.stream().filter(BenchAgent::lacksStream).count() + " " + around.fenced.sum();
+                + members.stream().filter(BenchAgent::lacksLeaseOrStream).count() + " " + around.fenced.sum();
     }
 
     private void start(Semaphore callers) {

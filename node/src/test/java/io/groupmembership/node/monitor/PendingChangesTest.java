@@ -34,7 +34,8 @@ class PendingChangesTest {
         assertThat(first.policies()).containsEntry(GROUP, GroupPolicy.DEFAULT);
         assertThat(first.nonces()).containsExactly(11L);
         assertThat(pending.take())
-                .isEqualTo(new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
+                .isEqualTo(
+                        new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
     }
 
     /** A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat. */

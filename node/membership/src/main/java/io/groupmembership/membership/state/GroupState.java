@@ -107,7 +107,7 @@ final class GroupState {
             Set<Long> changed = shards.settle(applying.entry().leaderMillis());
             shards = shards.isBlank() ? null : shards;
             applying.events().shardsChanged(key, changed);
-            applying.events().concerned(changed, numbers.of(applying.logIndex()));
+            applying.events().concerned(key, changed, numbers.of(applying.logIndex()));
         }
     }
 
@@ -143,6 +143,9 @@ final class GroupState {
     }
 
     List<Member> standbys(int most) {
+        if (!members.hasCandidates()) {
+            return List.of();
+        }
         TreeMap<Long, Member> line = new TreeMap<>();
         for (Member member : members.inOrder()) {
             // no order is smaller than its member's incarnation

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.Promises;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -271,6 +272,14 @@ public class AgentState {
             life.following().ifPresent(following -> following.heardOf(number, position, intervalNanos));
             publish();
         }
+    }
+
+    /** Notes the fingerprint in a ping. It counts only over UDP, because news comes at once only that way. */
+    public void pinged(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
+        long usable = path == DatagramPath.UDP ? fingerprint : OwnState.NEEDS_STREAM;
+        life.following()
+                .filter(_ -> ofIncarnation == incarnation)
+                .ifPresent(following -> following.pinged(usable, intervalNanos));
     }
 
     /** Extends the lease of this incarnation after a confirmation that arrived by this path. */

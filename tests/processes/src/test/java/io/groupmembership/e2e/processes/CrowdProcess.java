@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Thousands of members in one process: the load tool's {@code ScriptedCrowd}, or its counterpart for etcd. */
 record CrowdProcess(Process process) {
-    /** @param absent the members that have no stream, or at etcd no session */
+    /** @param absent the members that lack a lease or a stream that they need, or at etcd no session */
     record Counts(int joins, int absent, int lostLeases) {}
 
     static CrowdProcess start(List<String> command, Path log) throws IOException {
@@ -26,6 +26,7 @@ record CrowdProcess(Process process) {
                                 NodeLaunch.currentJava().toString(),
                                 "@" + Home.PATH.resolve("cli/bench/jvm.args"),
                                 "-Xms1g",
+                                "-Xmx10g",
                                 // the nodes choose this one anyway, and a second key for each attempt would overload
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",

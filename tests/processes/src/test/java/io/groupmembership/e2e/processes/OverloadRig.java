@@ -129,15 +129,23 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         return secondsSince(begun);
     }
 
-    boolean handshakesWait() throws IOException, InterruptedException {
+    void kill(int node) {
+        nodes.kill(nodes.nodeIds().get(node));
+    }
+
+    /** The lines of the first node's metrics that match. */
+    List<String> metrics(String pattern) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(nodes.urls().getFirst().resolve("/q/metrics"))
                 .timeout(PATIENCE)
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.ofLines())
-                        .body()
-                        .filter(line -> line.matches("gm_tls_handshakes_waiting [1-9].*"))
-                        .count()
-                > 0;
+                .body()
+                .filter(line -> line.matches(pattern))
+                .toList();
+    }
+
+    boolean handshakesWait() throws IOException, InterruptedException {
+        return !metrics("gm_tls_handshakes_waiting [1-9].*").isEmpty();
     }
 
     /** Returns whether the node has accepted the request. */
