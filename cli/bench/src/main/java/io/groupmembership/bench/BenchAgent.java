@@ -137,6 +137,10 @@ final class BenchAgent implements Crowd.Member {
         return !board.apply(BenchAgent::isServed);
     }
 
+    void sleepWhileIdle() {
+        board.sleepWhileIdle();
+    }
+
     void awaitLead() throws InterruptedException {
         await("lead", agent -> agent.now().leads());
     }

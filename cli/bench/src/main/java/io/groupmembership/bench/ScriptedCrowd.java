@@ -36,6 +36,9 @@ public final class ScriptedCrowd {
     private static final int GROUP_SIZE = 100;
     private static final int CALLERS = 32;
 
+    /** Further agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't. */
+    private static final int MAX_AWAKE = 10_000;
+
     /** As in the sidecar. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -100,6 +103,9 @@ public final class ScriptedCrowd {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
         BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
         members.add(agent);
+        if (members.size() > MAX_AWAKE) {
+            agent.sleepWhileIdle();
+        }
         var _ = threads.submit(() -> {
             try {
                 agent.joined();

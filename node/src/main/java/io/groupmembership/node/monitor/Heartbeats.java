@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
  * others. Used only on the event loop.
  */
 final class Heartbeats implements MonitorActions {
-    /** Further notices are sent only once, because each may keep a removed member in memory. */
+    /** Further notices to silent members are sent only once, because each keeps its member in memory for minutes. */
     private static final int MAX_REPEATED_NOTICES = 16_384;
 
     final Concerns concerns = new Concerns();
@@ -162,7 +162,7 @@ final class Heartbeats implements MonitorActions {
         if (!(watch instanceof LeasedMember member)) {
             return;
         }
-        boolean repeats = notices++ < MAX_REPEATED_NOTICES;
+        boolean repeats = notices++ < MAX_REPEATED_NOTICES || watch.missed() == 0;
         Timers.Timed timer = new Timers.Timed() {
             @Override
             long take(long nowNanos) {

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 public class MissedHeartbeats {
 
     /** Ends a probe that the detector has dropped. It allows for an idle agent that connects first. */
-    private static final long PROBE_TIMEOUT_MILLIS = 3_500;
+    private static final long PROBE_TIMEOUT_MILLIS = 4_500;
 
     private final ReportedMembers reported = new ReportedMembers();
     private final Map<Long, CompletableFuture<Availability>> probes = new ConcurrentHashMap<>();

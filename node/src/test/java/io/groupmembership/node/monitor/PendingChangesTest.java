@@ -53,6 +53,19 @@ class PendingChangesTest {
     }
 
     @Test
+    void aPendingAssignmentDoesNotUndoALaterFingerprint() {
+        allKindsOfChanges();
+        pending.changed(7, 257);
+
+        Changes taken = pending.take();
+
+        assertThat(taken.fingerprints()).containsEntry(7L, 257L);
+        assertThat(taken.wishes().values())
+                .extracting(wish -> wish.orElseThrow().fingerprint())
+                .containsExactly(257L);
+    }
+
+    @Test
     void aSnapshotDiscardsEarlierPendingChanges() {
         allKindsOfChanges();
         pending.retainOnly(List.of());

@@ -130,6 +130,8 @@ public class StreamLag {
         } else if (restEndsNanos.isPresent()) {
             untilRested = restEndsNanos.getAsLong() - nowNanos;
         }
-        return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (patienceNanos << moves));
+        // a new connection needs a handshake, however short the interval is
+        long timeoutNanos = expectsEvent ? SECOND_NANOS : patienceNanos;
+        return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (timeoutNanos << moves));
     }
 }

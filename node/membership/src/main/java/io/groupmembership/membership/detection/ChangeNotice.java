@@ -7,13 +7,14 @@ import java.util.function.LongConsumer;
 /**
  * The extra pings that tell an idle member at once that its state has changed, because its agent may have no stream.
  *
- * <p>The rule: the ping is repeated after 50 ms, and then after twice the time, up to an interval. That ends with an ack,
+ * <p>The rule: the ping is repeated after 50 ms, and then after twice the time, up to 4 s. That ends with an ack,
  * with the next change, or after a second, because the pings of the rounds say the same. But a member that is removed for
  * its silence gets no more rounds. So a silent member's pings go on for two minutes, and it joins again as soon as its
  * network is back. An unanswered extra ping never counts against the member.
  */
 public final class ChangeNotice {
     private static final long FIRST_DELAY_NANOS = 50_000_000;
+    private static final long MAX_DELAY_NANOS = 4_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
     private static final long SILENT_TIMEOUT_NANOS = 120_000_000_000L;
 
@@ -45,7 +46,7 @@ public final class ChangeNotice {
             ping.accept(watch.pingSequence(nowNanos));
         }
         long nextNanos = nowNanos + delayNanos;
-        delayNanos = Math.min(2 * delayNanos, watch.intervalNanos());
+        delayNanos = Math.min(2 * delayNanos, MAX_DELAY_NANOS);
         return nextNanos - endNanos < 0 ? OptionalLong.of(nextNanos) : OptionalLong.empty();
     }
 }

@@ -15,7 +15,7 @@ public final class PeerProbe {
     private static final long RETRY_NANOS = 25_000_000;
 
     /** A little longer than an agent says so. */
-    private static final long CONNECT_TIMEOUT_NANOS = 2_500_000_000L;
+    private static final long CONNECT_TIMEOUT_NANOS = 3_500_000_000L;
 
     private final long partNanos;
     private final long begunNanos;

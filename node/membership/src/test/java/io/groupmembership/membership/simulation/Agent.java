@@ -389,10 +389,7 @@ class Agent extends Client implements Life.Links, Remarks {
     void heardOf(long incarnation, News news, long intervalNanos) {
         tell(agent -> {
             agent.pinged(
-                    incarnation,
-                    isReleased ? OwnState.NEEDS_STREAM : news.fingerprint(),
-                    intervalNanos,
-                    DatagramPath.UDP);
+                    incarnation, isReleased ? OwnState.NEEDS_STREAM : news.fingerprint(), intervalNanos, host.pingPath);
             agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos);
         });
     }

@@ -7,6 +7,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.heartbeat.Availability;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.rules.MemberState;
 import io.groupmembership.sidecar.rules.StreamSuspension;
@@ -17,7 +18,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Idle members do without a stream, and miss nothing. Each scenario fails if its rule is broken. */
+/** Idle members do without a stream, and miss nothing. A scenario with a mutation must fail with it. */
 class IdleSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 20;
@@ -103,6 +104,16 @@ class IdleSimulationTest {
     }
 
     @Test
+    void pingsOverTcpResumeTheStreamOnlyIfUdpDoesNotComeBack() {
+        Group group = new Group(Parts.PRODUCTION);
+        group.idle.forEach(agent -> agent.host.pingPath = DatagramPath.TCP);
+        group.run(65_000);
+        assertThat(group.idle).noneMatch(agent -> agent.calls.hasStream());
+        group.run(20_000);
+        assertThat(group.idle).allMatch(agent -> agent.calls.hasStream());
+    }
+
+    @Test
     void aRemovedMemberJoinsAgainSoonAfterItsNetworkIsBack() {
         check(noticeOf(5), group -> group.assertRejoin(25_000, 8_000));
     }
@@ -123,7 +134,7 @@ class IdleSimulationTest {
         check(mutation, group -> {
             group.idle.getLast().host.http = Host.Http.DROPPED;
             assertThat(group.probe(group.idle.getFirst(), 150)).containsExactly(Availability.AVAILABLE);
-            assertThat(group.probe(group.idle.getLast(), 2_200)).singleElement().matches(Availability::isDisconnected);
+            assertThat(group.probe(group.idle.getLast(), 3_200)).singleElement().matches(Availability::isDisconnected);
         });
     }
 

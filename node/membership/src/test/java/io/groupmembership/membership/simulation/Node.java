@@ -352,6 +352,12 @@ final class Node extends Actor implements EventSink {
             concern(incarnations::contains);
         }
         if (sendsFingerprints()) {
+            if (state.nextInLine(group)
+                    != state.standbys(group, 1).stream()
+                            .mapToLong(Member::incarnation)
+                            .sum()) {
+                throw new Violation("next in line: the cache of " + nodeId + " is out of date");
+            }
             state.fingerprintsAfter(group, incarnations, slot()).forEach((incarnation, fingerprint) -> {
                 if (incarnations.contains(incarnation) || simulation.parts.tellsNextInLine()) {
                     heartbeats.monitor.changed(incarnation, fingerprint, clockNow());

@@ -2,7 +2,6 @@ package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.Promises;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -274,12 +273,12 @@ public class AgentState {
         }
     }
 
-    /** Notes the fingerprint in a ping. It counts only over UDP, because news comes at once only that way. */
+    /** Notes the fingerprint in a ping.  */
     public void pinged(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
-        long usable = path == DatagramPath.UDP ? fingerprint : OwnState.NEEDS_STREAM;
+
         life.following()
                 .filter(_ -> ofIncarnation == incarnation)
-                .ifPresent(following -> following.pinged(usable, intervalNanos));
+                .ifPresent(following -> following.pinged(fingerprint, intervalNanos, path));
     }
 
     /** Extends the lease of this incarnation after a confirmation that arrived by this path. */

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StreamLag;
@@ -29,6 +30,9 @@ public final class Following implements Life.Stage {
 
     /** The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected. */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(2);
+
+    /** The same for a suspended stream. It allows for one attempt at a node that has died meanwhile. */
+    private static final Duration RESUME_TIME = Duration.ofSeconds(3);
 
     private enum Subject {
         UNKNOWN,
@@ -123,6 +127,10 @@ public final class Following implements Life.Stage {
         return suspension.isSuspended() || (suspension.isIdle() && !lag.isBehind());
     }
 
+    boolean isSuspended() {
+        return suspension.isSuspended();
+    }
+
     /** Ends the wait for the next stream. */
     void hurry() {
         if (agent.life().isIn(this)) {
@@ -155,7 +163,7 @@ public final class Following implements Life.Stage {
     void needStream() {
         if (suspension.isSuspended()) {
             connectedUntilNanos = agent.agenda.now();
-            connectingUntilNanos = agent.agenda.after(RECONNECT_TIME);
+            connectingUntilNanos = agent.agenda.after(RESUME_TIME);
             lag.expectEvent(agent.agenda.now());
             hurry();
             agent.agenda.changed();
@@ -164,8 +172,9 @@ public final class Following implements Life.Stage {
     }
 
     /** Suspends or resumes the stream. */
-    void pinged(long fingerprint, long intervalNanos) {
-        if (!suspension.matches(fingerprint) || agent.shards().wasAsked()) {
+    void pinged(long fingerprint, long intervalNanos, DatagramPath path) {
+        boolean udpWorks = suspension.udpWorksAfter(path, intervalNanos, agent.agenda.now());
+        if (!udpWorks || !suspension.matches(fingerprint) || agent.shards().wasAsked()) {
             needStream();
             return;
         }
@@ -277,7 +286,10 @@ public final class Following implements Life.Stage {
             return false;
         }
         if (!cancelled) {
-            failure.ifPresent(why -> agent.remarks.sayAtTimes("the event stream broke, resuming it: " + why));
+            String what = suspension.isSuspended()
+                    ? "no heartbeats arrive, and a node can't say why: "
+                    : "the event stream broke, resuming it: ";
+            failure.ifPresent(why -> agent.remarks.sayAtTimes(what + why));
         }
         // a group that does not exist has no members, and a pod may read its group only while it is a member; but this
         // node may lag behind
@@ -287,7 +299,7 @@ public final class Following implements Life.Stage {
             return false;
         }
         if (suspension.isSuspended() && doubts == 0) {
-            lane.pause(suspension.delayAfterFailure(agent.settings.nodeCount()));
+            lane.pause(suspension.delayAfterFailure(status == 0 ? agent.settings.nodeCount() : 1));
             return true;
         }
         // neither a timeout nor a stream that ends after its first event is a success

@@ -133,6 +133,12 @@ public final class Life {
         return following.filter(Following::isCurrent).isPresent();
     }
 
+    /** Whether the agent does without its stream, and is not leaving. */
+    public boolean isSuspended() {
+        return !isStopping()
+                && following.filter(this::isIn).filter(Following::isSuspended).isPresent();
+    }
+
     public Optional<Admission> admission() {
         return admission;
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -11,7 +12,8 @@ import java.util.random.RandomGenerator;
  * <ol>
  *   <li>The stream is suspended once all pings have carried the fingerprint of the state that the agent knows, for five
  *       seconds and for one and a half intervals. By then, each of three monitors has been heard.
- *   <li>It is resumed by a ping with any other fingerprint, which includes all pings of older nodes.
+ *   <li>It is resumed by a ping with any other fingerprint, which includes all pings of older nodes. It is also
+ *       resumed if only TCP works, because the pings that announce a change use UDP.
  *   <li>Silence does not resume it, or else all agents would connect in an outage of the nodes. But the member may have
  *       been removed. So after three silent intervals the agent polls every 20 to 40 seconds, until a node answers or
  *       pings it.
@@ -22,7 +24,11 @@ public class StreamSuspension {
     private static final long POLL_NANOS = Duration.ofSeconds(20).toNanos();
     private static final int SILENT_INTERVALS = 3;
 
+    /** One lost datagram can make a monitor use TCP for this long. */
+    private static final long UDP_RETRY_NANOS = Duration.ofMinutes(1).toNanos();
+
     private final RandomGenerator random;
+    private long udpWorksUntilNanos = Long.MIN_VALUE;
     private long known = OwnState.NEEDS_STREAM;
     private long neededNanos;
     private boolean isSuspended;
@@ -55,6 +61,14 @@ public class StreamSuspension {
         return isIdle() && fingerprint == known;
     }
 
+    /** Records the path of a ping, and returns whether one has recently come over UDP. */
+    boolean udpWorksAfter(DatagramPath path, long intervalNanos, long nowNanos) {
+        if (path == DatagramPath.UDP) {
+            udpWorksUntilNanos = nowNanos + UDP_RETRY_NANOS + SILENT_INTERVALS * intervalNanos;
+        }
+        return nowNanos < udpWorksUntilNanos;
+    }
+
     /** Call this for a ping that matches while the stream works. */
     void suspendIfQuiet(long intervalNanos, long nowNanos) {
         if (nowNanos - neededNanos >= Math.max(LINGER_NANOS, intervalNanos * 3 / 2)) {
@@ -75,8 +89,8 @@ public class StreamSuspension {
         return Duration.ofNanos(SILENT_INTERVALS * intervalNanos + pollPeriodNanos);
     }
 
-    /** A poll makes as many attempts as the agent knows nodes, so that a dead one does not delay it. */
-    Duration delayAfterFailure(int nodeCount) {
-        return ++failedAttempts % nodeCount == 0 ? Duration.ofNanos(pollPeriodNanos) : Duration.ZERO;
+    /** @param attempts how many a poll may make: several if no node has answered, because one may be dead */
+    Duration delayAfterFailure(int attempts) {
+        return ++failedAttempts % attempts == 0 ? Duration.ofNanos(pollPeriodNanos) : Duration.ZERO;
     }
 }

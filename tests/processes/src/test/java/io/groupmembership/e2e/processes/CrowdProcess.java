@@ -19,14 +19,17 @@ record CrowdProcess(Process process) {
     }
 
     /** The command that runs the agents of the build below this root. */
-    static List<String> agentsOf(Path home, String... arguments) {
+    static List<String> agentsOf(Path home, int members, String... arguments) {
         Path agent = Home.agentJar(home);
+        // a heap that has to grow would pause all agents for seconds
+        int megabytes = 1_024 + members / 12;
         return Stream.concat(
                         Stream.of(
                                 NodeLaunch.currentJava().toString(),
                                 "@" + Home.PATH.resolve("cli/bench/jvm.args"),
-                                "-Xms1g",
-                                "-Xmx10g",
+                                "-Xms" + megabytes + "m",
+                                "-Xmx" + (megabytes + 2_048) + "m",
+                                "-Xmn512m",
                                 // the nodes choose this one anyway, and a second key for each attempt would overload
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",

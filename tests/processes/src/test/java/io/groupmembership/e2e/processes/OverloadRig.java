@@ -44,7 +44,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
     private final HttpClient client;
 
     /** @param agents the root of the build whose agents run */
-    OverloadRig(Path directory, NodeLaunch launch, Path agents) throws Exception {
+    OverloadRig(Path directory, NodeLaunch launch, Path agents, int members) throws Exception {
         nodes = LocalCluster.create(directory.resolve("cluster"), LocalPorts.free(3), launch);
         try {
             nodes.useTls();
@@ -64,7 +64,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
             Path token = Files.writeString(tokens.resolve("bystander"), StandInApiServer.tokenOf("bystander"));
             bystanders = new Bystanders(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
             crowd = CrowdProcess.start(
-                    CrowdProcess.agentsOf(agents, urls, ca.toString(), tokens.toString()),
+                    CrowdProcess.agentsOf(agents, members, urls, ca.toString(), tokens.toString()),
                     directory.resolve("crowd.log"));
         } catch (Exception e) {
             nodes.close();

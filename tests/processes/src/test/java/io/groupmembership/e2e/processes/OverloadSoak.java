@@ -271,7 +271,7 @@ class OverloadSoak {
 
     private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
         OverloadRig rig = new OverloadRig(
-                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"));
+                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"), members);
         join(versions.name(), rig.crowd, members, rig.pids());
         rig.handOver();
         Thread.sleep(SETTLING);
