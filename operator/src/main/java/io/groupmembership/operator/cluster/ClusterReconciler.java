@@ -78,6 +78,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
 
     private final Platform platform;
     private final ClusterObserver observer;
+    private final NameCheck nameCheck;
     private final StepExecution execution;
     private final Obstacles obstacles;
     private final NodeConnections connections;
@@ -96,6 +97,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             InstantSource clock) {
         this.platform = new Platform(kubernetes);
         this.observer = new ClusterObserver(kubernetes);
+        this.nameCheck = new NameCheck(observer, clock);
         this.execution = new StepExecution(kubernetes);
         this.obstacles = Obstacles.of(kubernetes);
         this.connections = connections;
@@ -142,12 +144,6 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                     nodes.http().client());
         }
         ClusterObserver.Observed sight = observer.see(cluster, wanted, statefulSet, pods, nodes.http());
-        Optional<ClusterStep.Refuse> nameTaken =
-                observer.namesakes(cluster, wanted).refusal();
-        if (observer.isReplaced(cluster)) {
-            // JOSDK keeps one timer for each name, so this replaces that of the new cluster
-            return UpdateControl.<GroupMembershipCluster>noUpdate().rescheduleAfter(WHILE_WAITING);
-        }
         SecurityChange security = new SecurityChange(
                 cluster.getSpec().securityOrDefault(),
                 inUse,
@@ -155,15 +151,22 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 connections.members(ClusterKey.of(cluster)));
         List<ClusterWarning> warnings = new ArrayList<>();
         ClusterStep step = plan(cluster, sight, security);
+        SecurityInUse next = statefulSet.isEmpty()
+                ? inUse
+                : security.next(sight.observation(), clock.instant(), connections.trustWait());
+        boolean writes = !isPaused(cluster) && execution.hasWork(step, wanted.with(next), sight);
+        Optional<ClusterStep.Refuse> nameTaken =
+                writes || nameCheck.isDue(cluster) ? nameCheck.run(cluster, wanted) : Optional.empty();
+        if (observer.isReplaced(cluster)) {
+            // JOSDK keeps one timer for each name, so this replaces that of the new cluster
+            return UpdateControl.<GroupMembershipCluster>noUpdate().rescheduleAfter(WHILE_WAITING);
+        }
         if (nameTaken.isPresent()) {
             // as in a pause, the certificates and the groups go on
             step = nameTaken.get();
-        } else if (!isPaused(cluster)) {
-            SecurityInUse next = statefulSet.isEmpty()
-                    ? inUse
-                    : security.next(sight.observation(), clock.instant(), connections.trustWait());
+        } else if (writes) {
             step = act(step, wanted.with(next), sight, warnings);
-        } else if (!(step instanceof ClusterStep.Done)) {
+        } else if (isPaused(cluster) && !(step instanceof ClusterStep.Done)) {
             step = new ClusterStep.Wait(PAUSED, "paused before: " + StepText.of(step));
         }
         tell(cluster, step);

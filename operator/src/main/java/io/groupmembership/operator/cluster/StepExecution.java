@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -61,24 +62,34 @@ final class StepExecution {
      */
     record Refusals(List<KubernetesClientException> all, boolean holdsPods) {}
 
+    /** Whether {@link #apply} or {@link #carryOut} would change anything. */
+    boolean hasWork(ClusterStep step, NodeResources wanted, ClusterObserver.Observed sight) {
+        return !(step instanceof ClusterStep.Done
+                        || step instanceof ClusterStep.Wait
+                        || step instanceof ClusterStep.Refuse)
+                || Stream.concat(wanted.needed(), wanted.others()).anyMatch(applied::isDue)
+                || sight.identities().stream().anyMatch(StepExecution::hasInstance)
+                || sight.claims().stream().anyMatch(StepExecution::lacksLabel)
+                || dueStatefulSet(wanted, sight).isPresent();
+    }
+
     /** Updates the cluster's objects if they are due, but keeps the number of nodes. Each may fail by itself. */
     Refusals apply(NodeResources wanted, ClusterObserver.Observed sight) {
         List<KubernetesClientException> refused = new ArrayList<>();
         each(wanted.needed().filter(applied::isDue), this::apply, refused);
         boolean holdsPods = !refused.isEmpty();
         each(wanted.others().filter(applied::isDue), this::apply, refused);
-        each(sight.identities().stream(), this::dropInstance, refused);
-        each(sight.claims().stream(), this::label, refused);
-        each(
-                sight.statefulSet().stream().filter(_ -> !holdsPods),
-                set -> {
-                    HasMetadata same = statefulSet(wanted, sight, set.getSpec().getReplicas());
-                    if (applied.isDue(same, set)) {
-                        apply(same);
-                    }
-                },
-                refused);
+        each(sight.identities().stream().filter(StepExecution::hasInstance), this::dropInstance, refused);
+        each(sight.claims().stream().filter(StepExecution::lacksLabel), this::label, refused);
+        each(dueStatefulSet(wanted, sight).stream().filter(_ -> !holdsPods), this::apply, refused);
         return new Refusals(refused, holdsPods);
+    }
+
+    private Optional<StatefulSet> dueStatefulSet(NodeResources wanted, ClusterObserver.Observed sight) {
+        return sight.statefulSet()
+                .flatMap(there -> Optional.of(
+                                statefulSet(wanted, sight, there.getSpec().getReplicas()))
+                        .filter(same -> applied.isDue(same, there)));
     }
 
     private static <T> void each(Stream<T> objects, Consumer<T> write, List<KubernetesClientException> refused) {
@@ -103,15 +114,18 @@ final class StepExecution {
 
     /** Removes a label that older operators set. */
     private void dropInstance(Secret identity) {
-        if (Ownership.isOurs(identity) && identity.getMetadata().getLabels().containsKey(ClusterNames.INSTANCE_LABEL)) {
-            Ownership.update(
-                    kubernetes,
-                    new SecretBuilder(identity)
-                            .editMetadata()
-                            .removeFromLabels(ClusterNames.INSTANCE_LABEL)
-                            .endMetadata()
-                            .build());
-        }
+        Ownership.update(
+                kubernetes,
+                new SecretBuilder(identity)
+                        .editMetadata()
+                        .removeFromLabels(ClusterNames.INSTANCE_LABEL)
+                        .endMetadata()
+                        .build());
+    }
+
+    private static boolean hasInstance(Secret identity) {
+        return Ownership.isOurs(identity)
+                && identity.getMetadata().getLabels().containsKey(ClusterNames.INSTANCE_LABEL);
     }
 
     /**
@@ -119,9 +133,11 @@ final class StepExecution {
      * because that can't change, and older operators could not apply theirs after a roll-back.
      */
     private void label(PersistentVolumeClaim claim) {
-        if (Ownership.isOurs(claim) && !Ownership.isLabelled(claim) && ClusterObserver.mayHaveData(claim)) {
-            patch(claim, Map.of(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR), Map.of());
-        }
+        patch(claim, Map.of(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR), Map.of());
+    }
+
+    private static boolean lacksLabel(PersistentVolumeClaim claim) {
+        return Ownership.isOurs(claim) && !Ownership.isLabelled(claim) && ClusterObserver.mayHaveData(claim);
     }
 
     private void apply(HasMetadata object) {

@@ -32,6 +32,7 @@ import io.javaoperatorsdk.operator.processing.retry.RetryExecution;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -50,11 +53,12 @@ class ClusterReconcilerTest {
     private final KubernetesClient kubernetes = server.client();
     private final Looks looks = new Looks();
     private final List<ResourceAction> received = new CopyOnWriteArrayList<>();
+    private volatile Duration skipped = Duration.ZERO;
     private final Operator operator = operator();
     private final RegisteredController<GroupMembershipCluster> controller = start();
 
     private RegisteredController<GroupMembershipCluster> start() {
-        InstantSource clock = InstantSource.system();
+        InstantSource clock = () -> Instant.now().plus(skipped);
         ClusterReconciler clusters = new ClusterReconciler(
                 kubernetes,
                 new NodeConnections(
@@ -198,6 +202,81 @@ class ClusterReconcilerTest {
         assertThat(ready().orElseThrow().getMessage()).startsWith("the operator has not created Secret demo-ca, and");
         assertThat(kubernetes.secrets().inNamespace("shop").list().getItems())
                 .containsExactlyInAnyOrder(authority, heartbeat);
+    }
+
+    @Test
+    void aReconcileThatWritesNothingDoesNotCheckTheNames() {
+        createAndAwaitRest();
+
+        assertThat(readsOfOneReconcile())
+                .noneMatch(path -> path.contains("/poddisruptionbudgets/"))
+                .hasSizeLessThanOrEqualTo(16);
+    }
+
+    @Test
+    void anObjectThatIsTakenBackIsNoticedBeforeTheNextWrite() {
+        createAndAwaitRest();
+        takeBackTheBudget();
+
+        storageClass("fast");
+
+        await(this::isNameTaken);
+        assertThat(storageClassOfVolumes()).hasValue("null");
+    }
+
+    @Test
+    void withoutWritesATakenNameIsNoticedAfterAMinuteAndThenCheckedAtEachReconcile() {
+        createAndAwaitRest();
+        annotate("\"true\"");
+        await(() -> paused().equals(Optional.of("True")));
+        takeBackTheBudget();
+
+        skipped = Duration.ofMinutes(1);
+
+        await(this::isNameTaken);
+        int before = server.reads().size();
+        storageClass("fast");
+        await(() -> server.reads().stream().skip(before).anyMatch(path -> path.contains("/poddisruptionbudgets/")));
+    }
+
+    /** The cluster then waits for its nodes, and is reconciled every second. */
+    private void createAndAwaitRest() {
+        create();
+        await(() -> ready().map(Condition::getReason).equals(Optional.of("NodesStarting")));
+    }
+
+    private List<String> readsOfOneReconcile() {
+        int before = server.reads().size();
+        Supplier<List<Integer>> starts = () -> {
+            List<String> reads = server.reads();
+            return IntStream.range(before, reads.size())
+                    .filter(i -> reads.get(i).contains("/persistentvolumeclaims?"))
+                    .boxed()
+                    .toList();
+        };
+        await(() -> starts.get().size() > 1);
+        return server.reads().subList(starts.get().get(0), starts.get().get(1));
+    }
+
+    private void takeBackTheBudget() {
+        kubernetes
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace("shop")
+                .withName("demo")
+                .edit(budget -> budget.edit()
+                        .editMetadata()
+                        .withLabels(Map.of())
+                        .withOwnerReferences(List.of())
+                        .endMetadata()
+                        .build());
+    }
+
+    private boolean isNameTaken() {
+        return events().stream()
+                .anyMatch(
+                        event -> event.startsWith("NameTaken: the operator has not created PodDisruptionBudget demo"));
     }
 
     private static Secret usersSecret(String name, String key) {

@@ -26,9 +26,12 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -50,6 +53,8 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     private final AtomicReference<Optional<HasMetadata>> racing = new AtomicReference<>(Optional.empty());
 
+    private final Queue<String> reads = new ConcurrentLinkedQueue<>();
+
     public ApiServerInMemory() {
         Applying objects = new Applying();
         objects.expectCustomResource(
@@ -66,6 +71,11 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     public int port() {
         return server.getPort();
+    }
+
+    /** The paths of all GET requests so far, in order. */
+    public List<String> reads() {
+        return List.copyOf(reads);
     }
 
     /** The version of HTTP in the last request. */
@@ -113,6 +123,14 @@ public final class ApiServerInMemory implements AutoCloseable {
     }
 
     private final class Applying extends KubernetesCrudDispatcher {
+        @Override
+        public MockResponse dispatch(RecordedRequest request) {
+            if (request.getMethod().equals("GET")) {
+                reads.add(request.getPath());
+            }
+            return super.dispatch(request);
+        }
+
         @Override
         public MockResponse handleCreate(RecordedRequest request) {
             return request.getPath().endsWith("/selfsubjectrulesreviews")
