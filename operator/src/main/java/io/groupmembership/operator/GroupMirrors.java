@@ -170,7 +170,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         }
         GroupMirror mirror = following.get().mirror;
         GroupKey group = new GroupKey(pod.namespace(), pod.group());
-        return mirror.counts().isEmpty()
+        return !mirror.knowsAllGroups()
                 || members.computeIfAbsent(
                                 new GroupOfCluster(mirror.cluster(), group),
                                 _ -> mirror.podMembers(group).keySet())

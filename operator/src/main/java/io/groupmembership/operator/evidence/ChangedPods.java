@@ -32,11 +32,15 @@ final class ChangedPods implements AutoCloseable {
     private final GroupMirror mirror;
     private final SlimInformer.Listener<PodInfo> podListener;
     private final Consumer<GroupKey> viewListener;
+    private final Predicate<PodInfo> concerned;
     private final Consumer<List<UUID>> check;
     private final ScheduledExecutorService executor;
 
     /** Pods to check; bounded by the number of pods. */
     private final Set<UUID> changed = ConcurrentHashMap.newKeySet();
+
+    /** Groups with a new view. Their pods are looked up once for each check, however many views there were. */
+    private final Set<GroupKey> changedGroups = ConcurrentHashMap.newKeySet();
 
     /**
      * @param name of the thread
@@ -51,15 +55,11 @@ final class ChangedPods implements AutoCloseable {
             Consumer<List<UUID>> check) {
         this.pods = pods;
         this.mirror = mirror;
+        this.concerned = concerned;
         this.check = check;
         this.podListener =
                 (before, after) -> after.or(() -> before).map(PodInfo::uid).ifPresent(changed::add);
-        this.viewListener = group -> pods.all()
-                .filter(pod -> concerned.test(pod)
-                        && pod.namespace().equals(group.namespace())
-                        && pod.group().equals(group.name()))
-                .map(PodInfo::uid)
-                .forEach(changed::add);
+        this.viewListener = changedGroups::add;
         this.executor = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name(name).daemon().factory());
     }
@@ -72,6 +72,10 @@ final class ChangedPods implements AutoCloseable {
     }
 
     private void turn() {
+        for (GroupKey group : List.copyOf(changedGroups)) {
+            changedGroups.remove(group);
+            mirror.podsOf(group).stream().filter(concerned).map(PodInfo::uid).forEach(changed::add);
+        }
         List<UUID> due = List.copyOf(changed);
         if (due.isEmpty()) {
             return;

@@ -13,6 +13,7 @@ import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.View;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -213,6 +214,16 @@ public final class GroupMirror implements AutoCloseable {
                 .forEach(statuses::refresh);
     }
 
+    /** Whether the nodes have been read. Before that, a missing member means nothing. */
+    public boolean knowsAllGroups() {
+        return follower.read(MirroredGroups::isComplete);
+    }
+
+    /** The pods with a group's label. */
+    public List<PodInfo> podsOf(GroupKey group) {
+        return objects.podsOf(group);
+    }
+
     /** How many groups have members, and how many members there are; empty until the nodes have been read. */
     public Optional<MirroredGroups.Counts> counts() {
         return follower.read(groups -> groups.isComplete() ? Optional.of(groups.counts()) : Optional.empty());
@@ -317,7 +328,7 @@ public final class GroupMirror implements AutoCloseable {
             return false;
         }
         Reach now = reach.at(System.nanoTime());
-        boolean nowComplete = complete || follower.read(MirroredGroups::isComplete);
+        boolean nowComplete = complete || knowsAllGroups();
         boolean all = !begun || nowComplete != complete || (now != lastReach && lastReach == Reach.LOST);
         if (now == Reach.CONNECTED && lastReach != Reach.CONNECTED) {
             policies.retryAll();

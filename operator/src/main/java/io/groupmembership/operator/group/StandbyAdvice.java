@@ -10,6 +10,9 @@ import io.groupmembership.operator.pod.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +43,19 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
                 .all()
                 .filter(pod -> pod.lead().runsCommand() && pod.isWanted())
                 .toList();
-        Map<String, List<PodInfo>> byNamespace = pods.stream().collect(Collectors.groupingBy(PodInfo::namespace));
+        Map<String, PodsByLabel> byNamespace = pods.stream()
+                .collect(Collectors.groupingBy(
+                        PodInfo::namespace, Collectors.collectingAndThen(Collectors.toList(), PodsByLabel::new)));
         Set<String> emptyBefore = Set.copyOf(emptyServices);
         emptyServices.clear();
         objects.services()
                 .all()
                 .takeWhile(_ -> clock.instant().isBefore(now.plus(LIMIT)))
-                .forEach(service -> groupOfStandbys(service, byNamespace.getOrDefault(service.namespace(), List.of()))
+                .forEach(service -> groupOfStandbys(
+                                service,
+                                byNamespace
+                                        .getOrDefault(service.namespace(), PodsByLabel.NONE)
+                                        .candidates(service.selector()))
                         .ifPresentOrElse(group -> warn(service, group), () -> warnIfEmpty(service, emptyBefore)));
         pods.stream()
                 .filter(pod -> (pod.hasOurLabels() || pod.run().isEmpty())
@@ -59,6 +68,33 @@ public record StandbyAdvice(GroupObjects objects, EventWriter events, InstantSou
                         "Report",
                         "WhileLeader",
                         String.join("; also, ", pod.lead().warnings())));
+    }
+
+    /** The pods of one namespace, indexed so that a sweep need not compare each Service with each pod. */
+    static final class PodsByLabel {
+        static final PodsByLabel NONE = new PodsByLabel(List.of());
+
+        private final List<PodInfo> all;
+        private final Map<Map.Entry<String, String>, List<PodInfo>> byLabel = new HashMap<>();
+
+        PodsByLabel(List<PodInfo> all) {
+            this.all = all;
+            for (PodInfo pod : all) {
+                pod.labels()
+                        .entrySet()
+                        .forEach(label -> byLabel.computeIfAbsent(label, _ -> new ArrayList<>())
+                                .add(pod));
+            }
+        }
+
+        /** The pods with the selector's rarest label. Any pod may get the label of the one that serves. */
+        List<PodInfo> candidates(Map<String, String> selector) {
+            return selector.entrySet().stream()
+                    .filter(label -> !label.getKey().equals(MemberPod.SERVING_LABEL))
+                    .map(label -> byLabel.getOrDefault(label, List.of()))
+                    .min(Comparator.comparingInt(List::size))
+                    .orElse(all);
+        }
     }
 
     /** A headless Service usually gives the pods their names, so it is right that it has them all. */
