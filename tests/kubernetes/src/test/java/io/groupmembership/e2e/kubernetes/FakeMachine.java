@@ -64,15 +64,17 @@ final class FakeMachine implements Started.Part {
                 .subresource("status")
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
-                        status(new NodeStatusBuilder()
-                                .addNewCondition()
-                                .withType("Ready")
-                                .withStatus("True")
-                                .withReason("Fake")
-                                .withLastHeartbeatTime(now())
-                                .withLastTransitionTime(now())
-                                .endCondition()
-                                .build()));
+                        status(
+                                Map.of(),
+                                new NodeStatusBuilder()
+                                        .addNewCondition()
+                                        .withType("Ready")
+                                        .withStatus("True")
+                                        .withReason("Fake")
+                                        .withLastHeartbeatTime(now())
+                                        .withLastTransitionTime(now())
+                                        .endCondition()
+                                        .build()));
         // a machine whose lease is old is taken for lost, and its pods for not ready
         var _ = heartbeat.scheduleAtFixedRate(this::renew, 0, RENEWAL.toMillis(), TimeUnit.MILLISECONDS);
         return this;
@@ -122,6 +124,24 @@ final class FakeMachine implements Started.Part {
         return untilAnswered(() -> pod.createOr(_ -> pod.get()));
     }
 
+    /** Creates a running copy of a pod. It gets its labels only with its status, so the webhook is not called. */
+    Pod runCopy(Pod template, String name, String ip) {
+        Resource<Pod> copy = namespace
+                .client()
+                .resource(new PodBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .withNamespace(namespace.name())
+                        .withAnnotations(template.getMetadata().getAnnotations())
+                        .endMetadata()
+                        .withSpec(template.getSpec())
+                        .build());
+        Pod pod = untilAnswered(() -> copy.createOr(_ -> copy.get()));
+        pod.getMetadata().setLabels(template.getMetadata().getLabels());
+        running(pod, ip, true);
+        return pod;
+    }
+
     /** Tells that all containers of a pod run. */
     void running(Pod pod, String ip, boolean ready) {
         String readiness = ready ? "True" : "False";
@@ -133,26 +153,32 @@ final class FakeMachine implements Started.Part {
                 .subresource("status")
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
-                        status(new PodStatusBuilder()
-                                .withPhase("Running")
-                                .withPodIP(ip)
-                                .addNewPodIP(ip)
-                                .addNewCondition()
-                                .withType("Ready")
-                                .withStatus(readiness)
-                                .endCondition()
-                                .addNewCondition()
-                                .withType("ContainersReady")
-                                .withStatus(readiness)
-                                .endCondition()
-                                .withInitContainerStatuses(
-                                        containers(pod.getSpec().getInitContainers()))
-                                .withContainerStatuses(containers(pod.getSpec().getContainers()))
-                                .build())));
+                        status(
+                                pod.getMetadata().getLabels(),
+                                new PodStatusBuilder()
+                                        .withPhase("Running")
+                                        .withPodIP(ip)
+                                        .addNewPodIP(ip)
+                                        .addNewCondition()
+                                        .withType("Ready")
+                                        .withStatus(readiness)
+                                        .endCondition()
+                                        .addNewCondition()
+                                        .withType("ContainersReady")
+                                        .withStatus(readiness)
+                                        .endCondition()
+                                        .withInitContainerStatuses(
+                                                containers(pod.getSpec().getInitContainers()))
+                                        .withContainerStatuses(
+                                                containers(pod.getSpec().getContainers()))
+                                        .build())));
     }
 
-    private String status(Object status) {
-        return namespace.client().getKubernetesSerialization().asJson(Map.of("status", status));
+    private String status(Map<String, String> labels, Object status) {
+        return namespace
+                .client()
+                .getKubernetesSerialization()
+                .asJson(Map.of("metadata", Map.of("labels", labels), "status", status));
     }
 
     private static List<ContainerStatus> containers(List<Container> containers) {

@@ -111,6 +111,15 @@ final class OperatorUse implements Started.Part {
         return metricsOf(podsOf(OPERATOR, "groupmembership-webhook"));
     }
 
+    /** The sum of the operator's metrics whose names and labels begin with this regular expression. */
+    double metric(String start) {
+        return Pattern.compile("(?m)^" + start + ".* (\\S+)$")
+                .matcher(metricsOf(pods()))
+                .results()
+                .mapToDouble(found -> Double.parseDouble(found.group(1)))
+                .sum();
+    }
+
     private String metricsOf(List<Pod> pods) {
         return pods.stream()
                 .map(pod -> namespace

@@ -298,12 +298,12 @@ class RollOutIT {
 
     /** What one of the clients does. */
     @FunctionalInterface
-    private interface Task {
+    interface Task {
         void run(int number) throws Exception;
     }
 
     /** Does something for each number, spread over a time. */
-    private static void each(int count, Duration over, Task task) throws Exception {
+    static void each(int count, Duration over, Task task) throws Exception {
         long start = System.nanoTime();
         try (ExecutorService clients =
                 Executors.newFixedThreadPool(CLIENTS, Thread.ofVirtual().factory())) {
