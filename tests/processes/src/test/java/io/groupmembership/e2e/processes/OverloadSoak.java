@@ -318,13 +318,12 @@ class OverloadSoak {
         String recovery = timeUntilComplete(rig.crowd);
         Thread.sleep(Duration.ofSeconds(20));
         print(
-                "%s: all are back after %s; %d leases lost; %d new connections; leaders ran nothing for up to %.1f s; %s",
+                "%s: all are back after %s; %d leases lost; %d new connections; leaders ran nothing for up to %.1f s",
                 title,
                 recovery,
                 rig.crowd.counts().lostLeases() - lostLeases,
                 acceptedConnections() - connections,
-                rig.bystanders.idleSeconds(begun),
-                rig.metrics("gm_(members|watchers) .*"));
+                rig.bystanders.idleSeconds(begun));
     }
 
     private static long acceptedConnections() throws IOException {
