@@ -125,20 +125,8 @@ final class BenchAgent implements Crowd.Member {
 
     /** Waits until it has its lease and its stream. */
     BenchAgent joined() throws InterruptedException {
-        await("join", BenchAgent::isServed);
+        await("join", agent -> agent.leaseEnd().isPresent() && agent.life().isInformed());
         return this;
-    }
-
-    private static boolean isServed(AgentState agent) {
-        return agent.leaseEnd().isPresent() && agent.life().isInformed();
-    }
-
-    boolean lacksLeaseOrStream() {
-        return !board.apply(BenchAgent::isServed);
-    }
-
-    void sleepWhileIdle() {
-        board.sleepWhileIdle();
     }
 
     void awaitLead() throws InterruptedException {

@@ -250,12 +250,6 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     @Override
-    public void changed(long incarnation, long fingerprint) {
-        pending.changed(incarnation, fingerprint);
-        wake();
-    }
-
-    @Override
     public void policyChanged(GroupKey group, GroupPolicy policy) {
         pending.policyChanged(group, policy);
         wake();

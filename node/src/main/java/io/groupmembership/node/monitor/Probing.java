@@ -123,11 +123,6 @@ final class Probing {
             long sequence = wire.nowNanos();
             firstSequence = Math.min(firstSequence, sequence);
             wire.out().beProbe(key.id(), memberHash, member.incarnation(), member.assignmentEpoch(), sequence);
-            wire.out().setOffersWork(isOwn());
-        }
-
-        private boolean isOwn() {
-            return asker.equals(FailureDetector.THIS_NODE);
         }
 
         @Override
@@ -141,16 +136,11 @@ final class Probing {
                 wire.meter().strayAcks++;
                 return false;
             }
-            HeartbeatKey key = wire.authentic(answer, memberHash, keys);
-            if (key == null) {
+            if (wire.authentic(answer, memberHash, keys) == null) {
                 return false;
             }
-            keys.answered(key);
-            if (isOwn() && probe.retryAfter(answer.availability(), wire.nowNanos())) {
-                pings = 0;
-                timers.set(this, probe.dueNanos());
-            } else if (pings > 1 || !answer.availability().isDisconnected() || !isOwn()) {
-                // an agent that has only just joined has its stream by the next ping
+            // an agent that has only just joined has its stream by the next ping
+            if (pings > 1 || !answer.availability().isDisconnected() || !asker.equals(FailureDetector.THIS_NODE)) {
                 reached(answer.availability());
             }
             return true;
@@ -210,10 +200,11 @@ final class Probing {
     }
 
     private void found(Probed probed, Availability availability) {
-        if (probed.isOwn() || availability.isDisconnected()) {
+        boolean isOwn = probed.asker.equals(FailureDetector.THIS_NODE);
+        if (isOwn || availability.isDisconnected()) {
             answers.put(probed.member.incarnation(), availability);
         }
-        if (!probed.isOwn()) {
+        if (!isOwn) {
             findings.computeIfAbsent(probed.asker, asker -> new ArrayList<>())
                     .add(new PeerMessage.Finding(
                             probed.member.incarnation(),

@@ -41,10 +41,6 @@ public final class MemberAnswers implements Heartbeats {
         record Udp(SocketAddress sender) implements ReturnPath {}
 
         record Tcp(Caller caller) implements ReturnPath {}
-
-        default DatagramPath protocol() {
-            return this instanceof Tcp ? DatagramPath.TCP : DatagramPath.UDP;
-        }
     }
 
     /** The ack that one seat may need again. */
@@ -136,9 +132,6 @@ public final class MemberAnswers implements Heartbeats {
         if (!seal.isAuthentic(received, key)) {
             return Fate.FORGED;
         }
-        if (received.offersWork()) {
-            agent.life().expectWork();
-        }
         return switch (received.type()) {
             case PING -> acknowledge(agent, received, answer, key, from);
             case PROBE ->
@@ -148,7 +141,8 @@ public final class MemberAnswers implements Heartbeats {
                         answer,
                         key,
                         heartbeat.seat(received.seat()).probed(received.incarnation()));
-            case CONFIRMATION -> confirm(agent, received, from.protocol());
+            case CONFIRMATION ->
+                confirm(agent, received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
             case ACK, PROBE_ANSWER -> Fate.STRANGE;
         };
     }
@@ -164,9 +158,8 @@ public final class MemberAnswers implements Heartbeats {
             LastAck last = lastAcks.get(ping.seat());
             last.datagram.beAgain(answer, number, nowNanos);
             last.path = from;
-            long intervalNanos = repeatAfterNanos * REPEATS_IN_AN_INTERVAL;
-            agent.pinged(ping.incarnation(), ping.fingerprint(), intervalNanos, from.protocol());
-            agent.heardOf(ping.incarnation(), ping.view(), ping.ownPosition(), intervalNanos);
+            agent.heardOf(
+                    ping.incarnation(), ping.view(), ping.ownPosition(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
         }
         return fate;
     }

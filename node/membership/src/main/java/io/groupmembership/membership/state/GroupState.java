@@ -29,8 +29,10 @@ final class GroupState {
 
     private @Nullable String leader;
 
-    /** The last known next in line, cached because each change asks for it, and the search may visit all members. */
-    private Optional<Member> next = Optional.empty();
+    private record NextInLine(long view, long incarnation) {}
+
+    /** Cached, because every agent's stream asks, and the search may visit all members. */
+    private NextInLine next = new NextInLine(-1, 0);
 
     /** @param view the number before this group's first view */
     GroupState(GroupKey key, long view, long changedAtMillis, long changedAtIndex) {
@@ -105,7 +107,7 @@ final class GroupState {
             Set<Long> changed = shards.settle(applying.entry().leaderMillis());
             shards = shards.isBlank() ? null : shards;
             applying.events().shardsChanged(key, changed);
-            applying.events().concerned(key, changed, numbers.of(applying.logIndex()));
+            applying.events().concerned(changed, numbers.of(applying.logIndex()));
         }
     }
 
@@ -141,9 +143,6 @@ final class GroupState {
     }
 
     List<Member> standbys(int most) {
-        if (members.candidates() < 2) {
-            return List.of();
-        }
         TreeMap<Long, Member> line = new TreeMap<>();
         for (Member member : members.inOrder()) {
             // no order is smaller than its member's incarnation
@@ -160,14 +159,19 @@ final class GroupState {
         return line.values().stream().skip(1).toList();
     }
 
-    /** Like the leader, it stays the same as long as it keeps its order, and does not move up. */
+    /** Only for readers, because the view's number changes after the members. */
     long nextInLine() {
-        Optional<Member> found = next.flatMap(last ->
-                        members.byIncarnation(last.incarnation()).filter(now -> now.leadOrder() == last.leadOrder()))
-                .filter(one -> one.incarnation() != leads().orElseThrow().incarnation())
-                .or(() -> standbys(1).stream().findFirst());
-        next = found;
-        return found.map(Member::incarnation).orElse(0L);
+        NextInLine known = next;
+        if (known.view != view) {
+            known = new NextInLine(
+                    view,
+                    standbys(1).stream()
+                            .mapToLong(Member::incarnation)
+                            .findFirst()
+                            .orElse(0));
+            next = known;
+        }
+        return known.incarnation;
     }
 
     /** The memberId of the member that leads. */
@@ -191,7 +195,7 @@ final class GroupState {
             }
         }
         leader = null;
-        Optional<Member> leads = members.candidates() > 0 ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
+        Optional<Member> leads = members.hasCandidates() ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
         leading = leads.orElse(null);
         return leads;
     }

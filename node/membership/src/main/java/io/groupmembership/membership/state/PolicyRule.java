@@ -76,7 +76,6 @@ final class PolicyRule {
         if (policy.outlasts() != before.outlasts()) {
             applying.events()
                     .concerned(
-                            group.key(),
                             Arrays.stream(group.members().toArray())
                                     .map(Member::incarnation)
                                     .collect(Collectors.toSet()),

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.heartbeat.DatagramPath;
 import java.util.Optional;
 
 /** The machine or pod of one memberId. Its faults outlast its agents. */
@@ -18,7 +17,6 @@ final class Host {
 
     Http http = Http.WORKS;
     boolean heartbeatsAreCut;
-    DatagramPath pingPath = DatagramPath.UDP;
 
     /** Present if its agents know only this node. */
     Optional<Node> onlyNode = Optional.empty();

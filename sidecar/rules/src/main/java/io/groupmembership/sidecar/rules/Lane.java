@@ -20,10 +20,6 @@ public final class Lane {
         return busy;
     }
 
-    boolean isCancelled() {
-        return cancelled;
-    }
-
     boolean isFree() {
         return !busy && agenda.hasReached(pauseEndsNanos);
     }

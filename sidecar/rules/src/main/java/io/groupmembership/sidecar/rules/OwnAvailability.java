@@ -36,9 +36,6 @@ public final class OwnAvailability {
         if (isConnected()) {
             return Availability.AVAILABLE;
         }
-        if (agent.life().following().filter(Following::isConnecting).isPresent()) {
-            return Availability.CONNECTING;
-        }
         boolean wantsLead = agent.settings.whileLeader().isPresent()
                 || agent.readers().isAnyConnected()
                 || agent.podApplication().isMissing()

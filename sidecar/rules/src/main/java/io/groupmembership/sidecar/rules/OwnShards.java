@@ -78,7 +78,6 @@ public final class OwnShards {
     private void asked() {
         if (!wasAsked) {
             wasAsked = true;
-            agent.life().expectWork();
             whenFirstAsked.run();
             whenFirstAsked = () -> {};
             agent.agenda.changed();
