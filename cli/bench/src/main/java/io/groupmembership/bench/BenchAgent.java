@@ -125,8 +125,20 @@ final class BenchAgent implements Crowd.Member {
 
     /** Waits until it has its lease and its stream. */
     BenchAgent joined() throws InterruptedException {
-        await("join", agent -> agent.leaseEnd().isPresent() && agent.life().isInformed());
+        await("join", BenchAgent::isServed);
         return this;
+    }
+
+    private static boolean isServed(AgentState agent) {
+        return agent.leaseEnd().isPresent() && agent.life().isInformed();
+    }
+
+    boolean lacksLeaseOrStream() {
+        return !board.apply(BenchAgent::isServed);
+    }
+
+    void sleepWhileIdle() {
+        board.sleepWhileIdle();
     }
 
     void awaitLead() throws InterruptedException {

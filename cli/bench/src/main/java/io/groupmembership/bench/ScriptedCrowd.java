@@ -29,11 +29,15 @@ import java.util.function.Function;
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
  * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
- * is three numbers: the joins so far, the members without a stream, and the leases lost so far.
+ * is three numbers: the joins so far, the members that lack a lease or a stream that they need, and
+ * the leases lost so far.
  */
 public final class ScriptedCrowd {
     private static final int GROUP_SIZE = 100;
     private static final int CALLERS = 32;
+
+    /** Further agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't. */
+    private static final int MAX_AWAKE = 10_000;
 
     /** As in the sidecar. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
@@ -92,13 +96,16 @@ public final class ScriptedCrowd {
         }
         callers.acquire(CALLERS);
         return joined.sum() + " "
-                + members.stream().filter(BenchAgent::lacksStream).count() + " " + around.fenced.sum();
+                + members.stream().filter(BenchAgent::lacksLeaseOrStream).count() + " " + around.fenced.sum();
     }
 
     private void start(Semaphore callers) {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
         BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
         members.add(agent);
+        if (members.size() > MAX_AWAKE) {
+            agent.sleepWhileIdle();
+        }
         var _ = threads.submit(() -> {
             try {
                 agent.joined();

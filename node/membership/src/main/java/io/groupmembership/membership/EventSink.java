@@ -48,7 +48,7 @@ public interface EventSink {
      *
      * @param position of the log entry, as in {@link ViewChange}
      */
-    default void concerned(Set<Long> incarnations, long position) {}
+    default void concerned(GroupKey group, Set<Long> incarnations, long position) {}
 
     default void policyChanged(GroupKey group, GroupPolicy policy) {}
 

@@ -49,8 +49,8 @@ public class RecordedEvents implements EventSink {
     }
 
     @Override
-    public void concerned(Set<Long> incarnations, long position) {
-        events.add(sink -> sink.concerned(incarnations, position));
+    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
+        events.add(sink -> sink.concerned(group, incarnations, position));
     }
 
     @Override

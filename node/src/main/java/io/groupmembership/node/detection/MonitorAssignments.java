@@ -10,6 +10,7 @@ import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.protocol.lease.OwnState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +39,8 @@ public final class MonitorAssignments implements StateListener {
                 slot,
                 (group, member) -> mine.add(
                         MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())
-                                .withWork(hasWork(state, group.group(), member))));
+                                .withWork(hasWork(state, group.group(), member))
+                                .withFingerprint(state.fingerprint(group.group(), member))));
         detector.retainOnly(mine);
         // the changes up to here are unknown
         detector.concerned(
@@ -88,7 +90,8 @@ public final class MonitorAssignments implements StateListener {
     private void watch(GroupKey group, Member member, GroupPolicy policy) {
         // the view after the whole entry: it only tells the agent that there is news
         detector.monitor(replica.read(state -> MonitoredMember.by(slot, group, member, policy, state.viewNumber(group))
-                .withWork(member.assignmentEpoch() > 1 && hasWork(state, group, member))));
+                .withWork(member.assignmentEpoch() > 1 && hasWork(state, group, member))
+                .withFingerprint(state.fingerprint(group, member))));
     }
 
     private static boolean hasWork(MembershipState state, GroupKey group, Member member) {
@@ -103,6 +106,7 @@ public final class MonitorAssignments implements StateListener {
     @Override
     public void gone(GroupKey group, Member member) {
         if (member.seatsAt(slot) > 0) {
+            detector.changed(member.incarnation(), OwnState.NEEDS_STREAM);
             detector.forget(member.incarnation());
         }
     }
@@ -118,8 +122,10 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void concerned(Set<Long> incarnations, long position) {
+    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
         detector.concerned(incarnations, position);
+        replica.read(state -> state.fingerprintsAfter(group, incarnations, slot))
+                .forEach(detector::changed);
     }
 
     @Override

@@ -41,6 +41,9 @@ public interface FailureDetector extends AutoCloseable {
     /** Sets the position at which the own state of these members has last changed, which pings contain too. */
     void concerned(Set<Long> incarnations, long position);
 
+    /** Sets the fingerprint of a member's own state, which pings contain too. An idle member is told at once. */
+    void changed(long incarnation, long fingerprint);
+
     void policyChanged(GroupKey group, GroupPolicy policy);
 
     void nodesAre(List<NodeRecord> live);

@@ -250,6 +250,12 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     @Override
+    public void changed(long incarnation, long fingerprint) {
+        pending.changed(incarnation, fingerprint);
+        wake();
+    }
+
+    @Override
     public void policyChanged(GroupKey group, GroupPolicy policy) {
         pending.policyChanged(group, policy);
         wake();

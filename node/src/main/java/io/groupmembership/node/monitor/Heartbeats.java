@@ -3,6 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.detection.ChangeNotice;
 import io.groupmembership.membership.detection.Concerns;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,6 +27,9 @@ import java.util.function.LongSupplier;
  * others. Used only on the event loop.
  */
 final class Heartbeats implements MonitorActions {
+    /** Further notices to silent members are sent only once, because each keeps its member in memory for minutes. */
+    private static final int MAX_REPEATED_NOTICES = 16_384;
+
     final Concerns concerns = new Concerns();
 
     private final Wire wire;
@@ -43,6 +48,7 @@ final class Heartbeats implements MonitorActions {
     private final Map<PeerMessage.Question, Availability> disconnected = new HashMap<>();
     private boolean unread;
     private int carriedByTcp;
+    private int notices;
 
     /** Creates the rules that make the decisions. */
     interface Rules {
@@ -149,6 +155,26 @@ final class Heartbeats implements MonitorActions {
     @Override
     public void ping(MemberMonitor watch, long sequence) {
         pinged(watch).ping(sequence);
+    }
+
+    @Override
+    public void announce(MemberMonitor watch, ChangeNotice notice) {
+        if (!(watch instanceof LeasedMember member)) {
+            return;
+        }
+        boolean repeats = notices++ < MAX_REPEATED_NOTICES || watch.missed() == 0;
+        Timers.Timed timer = new Timers.Timed() {
+            @Override
+            long take(long nowNanos) {
+                OptionalLong next = notice.send(nowNanos, member::pingOutsideRounds);
+                if (repeats && next.isPresent()) {
+                    return next.getAsLong();
+                }
+                notices--;
+                return NEVER;
+            }
+        };
+        timers.set(timer, clock.getAsLong());
     }
 
     @Override

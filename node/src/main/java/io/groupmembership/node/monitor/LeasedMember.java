@@ -114,6 +114,14 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         }
     }
 
+    /** Sends a ping that needs no answer. It uses only UDP, because an agent that needs TCP keeps its stream. */
+    void pingOutsideRounds(long sequence) {
+        place.target().ifPresent(target -> {
+            bePing(keys.chosen(), sequence);
+            wire.meter().pingsSent += wire.sendByUdp(keys.chosen(), target) ? 1 : 0;
+        });
+    }
+
     /**
      * An unknown key makes the agent fetch it. A short lease leaves no time for that once the old key is withdrawn, so
      * the agent gets a ping with the new key now and then.
@@ -146,6 +154,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     private void bePing(HeartbeatKey key, long sequence) {
         wire.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view, (int)
                 TimeUnit.NANOSECONDS.toMillis(partNanos()));
+        wire.out().setFingerprint(fingerprint());
         complete();
     }
 

@@ -27,6 +27,7 @@ final class PendingChanges {
      *
      * @param onlyThese whether to drop every incarnation that is not in {@code wishes}
      * @param wishes by incarnation; empty for members to drop
+     * @param fingerprints by incarnation; they count before the wishes, whose own fingerprints are never older
      * @param policies the new policies of groups
      * @param nonces the nonces of this node's own applied beats, which count after all of the wishes
      * @param liveNodes all live nodes
@@ -34,11 +35,12 @@ final class PendingChanges {
     record Changes(
             boolean onlyThese,
             Map<Long, Optional<MonitoredMember>> wishes,
+            Map<Long, Long> fingerprints,
             Map<GroupKey, Long> views,
             Map<GroupKey, GroupPolicy> policies,
             List<Long> nonces,
             List<NodeRecord> liveNodes) {
-        static final Changes NONE = new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), List.of());
+        static final Changes NONE = new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), List.of());
     }
 
     private static final int MAX_NONCES = 64;
@@ -46,6 +48,7 @@ final class PendingChanges {
     private final ReentrantLock lock = new ReentrantLock();
     private boolean onlyThese;
     private Map<Long, Optional<MonitoredMember>> wishes = new LinkedHashMap<>();
+    private Map<Long, Long> fingerprints = new LinkedHashMap<>();
     private Map<GroupKey, Long> views = new LinkedHashMap<>();
     private Map<GroupKey, GroupPolicy> policies = new LinkedHashMap<>();
     private List<Long> nonces = new ArrayList<>();
@@ -111,6 +114,18 @@ final class PendingChanges {
         }
     }
 
+    void changed(long incarnation, long fingerprint) {
+        lock.lock();
+        try {
+            if (!closed) {
+                fingerprints.put(incarnation, fingerprint);
+                wishes.computeIfPresent(incarnation, (_, wish) -> wish.map(one -> one.withFingerprint(fingerprint)));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     void moveConcernsTo(Concerns ofLoop) {
         lock.lock();
         try {
@@ -159,11 +174,17 @@ final class PendingChanges {
     Changes take() {
         lock.lock();
         try {
-            if (!onlyThese && wishes.isEmpty() && views.isEmpty() && policies.isEmpty() && nonces.isEmpty()) {
-                return new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), liveNodes);
+            if (!onlyThese
+                    && wishes.isEmpty()
+                    && fingerprints.isEmpty()
+                    && views.isEmpty()
+                    && policies.isEmpty()
+                    && nonces.isEmpty()) {
+                return new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), liveNodes);
             }
-            Changes taken = new Changes(onlyThese, wishes, views, policies, nonces, liveNodes);
+            Changes taken = new Changes(onlyThese, wishes, fingerprints, views, policies, nonces, liveNodes);
             onlyThese = false;
+            fingerprints = new LinkedHashMap<>();
             wishes = new LinkedHashMap<>();
             views = new LinkedHashMap<>();
             policies = new LinkedHashMap<>();

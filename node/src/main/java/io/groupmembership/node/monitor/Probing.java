@@ -123,6 +123,11 @@ final class Probing {
             long sequence = wire.nowNanos();
             firstSequence = Math.min(firstSequence, sequence);
             wire.out().beProbe(key.id(), memberHash, member.incarnation(), member.assignmentEpoch(), sequence);
+            wire.out().setOffersWork(isOwn());
+        }
+
+        private boolean isOwn() {
+            return asker.equals(FailureDetector.THIS_NODE);
         }
 
         @Override
@@ -136,11 +141,16 @@ final class Probing {
                 wire.meter().strayAcks++;
                 return false;
             }
-            if (wire.authentic(answer, memberHash, keys) == null) {
+            HeartbeatKey key = wire.authentic(answer, memberHash, keys);
+            if (key == null) {
                 return false;
             }
-            // an agent that has only just joined has its stream by the next ping
-            if (pings > 1 || !answer.availability().isDisconnected() || !asker.equals(FailureDetector.THIS_NODE)) {
+            keys.answered(key);
+            if (isOwn() && probe.retryAfter(answer.availability(), wire.nowNanos())) {
+                pings = 0;
+                timers.set(this, probe.dueNanos());
+            } else if (pings > 1 || !answer.availability().isDisconnected() || !isOwn()) {
+                // an agent that has only just joined has its stream by the next ping
                 reached(answer.availability());
             }
             return true;
@@ -200,11 +210,10 @@ final class Probing {
     }
 
     private void found(Probed probed, Availability availability) {
-        boolean isOwn = probed.asker.equals(FailureDetector.THIS_NODE);
-        if (isOwn || availability.isDisconnected()) {
+        if (probed.isOwn() || availability.isDisconnected()) {
             answers.put(probed.member.incarnation(), availability);
         }
-        if (!isOwn) {
+        if (!probed.isOwn()) {
             findings.computeIfAbsent(probed.asker, asker -> new ArrayList<>())
                     .add(new PeerMessage.Finding(
                             probed.member.incarnation(),

@@ -48,6 +48,7 @@ final class TakenChanges {
                 liveNodes = taken.liveNodes();
                 monitor.setNodes(liveNodes);
             }
+            taken.fingerprints().forEach((incarnation, value) -> monitor.changed(incarnation, value, nowNanos));
             if (taken.onlyThese()) {
                 monitor.reconcile(present(taken), nowNanos);
             }

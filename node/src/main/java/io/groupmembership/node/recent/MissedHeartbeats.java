@@ -27,6 +27,9 @@ import java.util.function.Consumer;
 @Singleton
 public class MissedHeartbeats {
 
+    /** Ends a probe that the detector has dropped. It allows for an idle agent that connects first. */
+    private static final long PROBE_TIMEOUT_MILLIS = 4_500;
+
     private final ReportedMembers reported = new ReportedMembers();
     private final Map<Long, CompletableFuture<Availability>> probes = new ConcurrentHashMap<>();
     private volatile Consumer<MonitoredMember> prober = _ -> {};
@@ -43,7 +46,7 @@ public class MissedHeartbeats {
         if (earlier != null) {
             return earlier;
         }
-        var _ = answer.completeOnTimeout(Availability.SILENT, Prober.POLICY.intervalMillis(), TimeUnit.MILLISECONDS)
+        var _ = answer.completeOnTimeout(Availability.SILENT, PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> probes.remove(member.incarnation(), answer));
         prober.accept(new MonitoredMember(group, member, Prober.POLICY, 0));
         return answer;

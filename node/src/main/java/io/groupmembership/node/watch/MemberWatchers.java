@@ -129,7 +129,7 @@ class MemberWatchers implements StateListener {
     }
 
     @Override
-    public void concerned(Set<Long> incarnations, long position) {
+    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
         incarnations.forEach(incarnation -> fallBehind(watchers.get(incarnation)));
     }
 

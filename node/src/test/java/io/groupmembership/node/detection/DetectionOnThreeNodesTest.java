@@ -363,6 +363,9 @@ class DetectionOnThreeNodesTest {
         public void concerned(Set<Long> incarnations, long position) {}
 
         @Override
+        public void changed(long incarnation, long fingerprint) {}
+
+        @Override
         public void retainOnly(Collection<MonitoredMember> members) {}
 
         @Override

@@ -34,7 +34,8 @@ class PendingChangesTest {
         assertThat(first.policies()).containsEntry(GROUP, GroupPolicy.DEFAULT);
         assertThat(first.nonces()).containsExactly(11L);
         assertThat(pending.take())
-                .isEqualTo(new Changes(false, Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
+                .isEqualTo(
+                        new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
     }
 
     /** A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat. */
@@ -49,6 +50,19 @@ class PendingChangesTest {
         pending.ticked(12);
         assertThat(some.wishes()).containsOnlyKeys(7L);
         assertThat(some.nonces()).containsExactly(11L);
+    }
+
+    @Test
+    void aPendingAssignmentDoesNotUndoALaterFingerprint() {
+        allKindsOfChanges();
+        pending.changed(7, 257);
+
+        Changes taken = pending.take();
+
+        assertThat(taken.fingerprints()).containsEntry(7L, 257L);
+        assertThat(taken.wishes().values())
+                .extracting(wish -> wish.orElseThrow().fingerprint())
+                .containsExactly(257L);
     }
 
     @Test

@@ -41,6 +41,10 @@ public final class MemberAnswers implements Heartbeats {
         record Udp(SocketAddress sender) implements ReturnPath {}
 
         record Tcp(Caller caller) implements ReturnPath {}
+
+        default DatagramPath protocol() {
+            return this instanceof Tcp ? DatagramPath.TCP : DatagramPath.UDP;
+        }
     }
 
     /** The ack that one seat may need again. */
@@ -132,6 +136,9 @@ public final class MemberAnswers implements Heartbeats {
         if (!seal.isAuthentic(received, key)) {
             return Fate.FORGED;
         }
+        if (received.offersWork()) {
+            agent.life().expectWork();
+        }
         return switch (received.type()) {
             case PING -> acknowledge(agent, received, answer, key, from);
             case PROBE ->
@@ -141,8 +148,7 @@ public final class MemberAnswers implements Heartbeats {
                         answer,
                         key,
                         heartbeat.seat(received.seat()).probed(received.incarnation()));
-            case CONFIRMATION ->
-                confirm(agent, received, from instanceof ReturnPath.Tcp ? DatagramPath.TCP : DatagramPath.UDP);
+            case CONFIRMATION -> confirm(agent, received, from.protocol());
             case ACK, PROBE_ANSWER -> Fate.STRANGE;
         };
     }
@@ -158,8 +164,9 @@ public final class MemberAnswers implements Heartbeats {
             LastAck last = lastAcks.get(ping.seat());
             last.datagram.beAgain(answer, number, nowNanos);
             last.path = from;
-            agent.heardOf(
-                    ping.incarnation(), ping.view(), ping.ownPosition(), repeatAfterNanos * REPEATS_IN_AN_INTERVAL);
+            long intervalNanos = repeatAfterNanos * REPEATS_IN_AN_INTERVAL;
+            agent.pinged(ping.incarnation(), ping.fingerprint(), intervalNanos, from.protocol());
+            agent.heardOf(ping.incarnation(), ping.view(), ping.ownPosition(), intervalNanos);
         }
         return fate;
     }

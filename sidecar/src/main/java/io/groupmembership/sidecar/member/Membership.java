@@ -62,6 +62,11 @@ public final class Membership implements Life.Links {
     }
 
     @Override
+    public void disconnect() {
+        nodes.disconnect();
+    }
+
+    @Override
     public void repeat(Joining.Request join) {
         joins.repeat(join);
     }

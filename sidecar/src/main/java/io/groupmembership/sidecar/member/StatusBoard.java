@@ -17,9 +17,13 @@ import java.util.function.Function;
  * functions that it takes must return at once.
  */
 public final class StatusBoard {
+    /** Less than the time from a ping to a poll, with the default policy. */
+    private static final long SLEEP_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final Settings settings;
     private final LeaseClock clock;
     private final AgentState state;
+    private boolean sleepsWhileIdle;
 
     /** @param lines accepts each line without waiting for its reader */
     public StatusBoard(Settings settings, AgentParts parts, Consumer<String> lines, Remarks remarks, LeaseClock clock) {
@@ -32,6 +36,18 @@ public final class StatusBoard {
         return settings;
     }
 
+    /**
+     * Keeps the heartbeats of a member without a stream from waking the waiting threads. This is only for the load tool, whose
+     * agents have no application that would miss a renewed lease.
+     */
+    public synchronized void sleepWhileIdle() {
+        sleepsWhileIdle = true;
+    }
+
+    private boolean isAsleep() {
+        return sleepsWhileIdle && state.life().isSuspended() && state.leaseEnd().isPresent();
+    }
+
     public Self now() {
         return apply(AgentState::now);
     }
@@ -42,7 +58,7 @@ public final class StatusBoard {
             state.at(clock.nanos());
             return action.apply(state);
         } finally {
-            if (state.version() != version) {
+            if (state.version() != version && !isAsleep()) {
                 notifyAll();
             }
         }
@@ -80,7 +96,7 @@ public final class StatusBoard {
                 return answer;
             }
             if (state.version() == version) {
-                TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, state.waitNanos()));
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, isAsleep() ? SLEEP_NANOS : state.waitNanos()));
             }
         }
         throw new InterruptedException();

@@ -217,7 +217,7 @@ class CommandsTest {
 
     private Started runningWithLongLease(String mode) {
         Started run = running(mode);
-        StatusBoardAccess.view(board, 4, true, new GroupEvent.Lead(false, true, 17, false, true, false, false, false));
+        StatusBoardAccess.view(board, 4, true, new GroupEvent.Lead(false, true, 17, false, true, false, 0, false));
         StatusBoardAccess.confirmed(
                 board, 17, clock.nanos() + Duration.ofSeconds(125).toNanos(), DatagramPath.UDP);
         return run;
@@ -227,7 +227,7 @@ class CommandsTest {
     void theLeadStaysUntilTheStopCommandHasSucceeded() {
         settings.stop = new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.of("demote"), false);
         Started run = runningWithLongLease("leader");
-        StatusBoardAccess.view(board, 5, true, new GroupEvent.Lead(false, true, 17, false, true, true, false, false));
+        StatusBoardAccess.view(board, 5, true, new GroupEvent.Lead(false, true, 17, false, true, true, 0, false));
         settle();
         pass(Duration.ofSeconds(20));
         assertThat(StatusBoardAccess.next(board)).isEqualTo(new Candidacy.Step.Nothing());

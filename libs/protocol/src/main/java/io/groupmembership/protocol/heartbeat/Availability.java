@@ -14,6 +14,8 @@ public enum Availability {
     WAITS_FOR_SHARDS,
     /** It is disconnected and runs no work, and its application takes the lead, and perhaps shards too. */
     WAITS_FOR_LEAD,
+    /** The agent was idle, and is opening its stream. It knows within three seconds whether that works. */
+    CONNECTING,
     /** The member has not answered. No agent sends this. */
     SILENT;
 

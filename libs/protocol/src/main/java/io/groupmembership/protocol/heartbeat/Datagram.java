@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
  *  32     8   sequence. Ping, confirmation: one counter for both, kept by the monitor for each watch. Probe: chosen by
  *             the node that probes. Ack, answer to a probe: one counter for the member's whole process
  *  40     8   ack, answer to a probe: when the member sent it, in nanoseconds of its CLOCK_BOOTTIME; confirmation: what
- *             the ack said; else 0
+ *             the ack said; ping: the fingerprint of an idle member's state, or 0; probe: 1 if work may follow, or 0
  *  48     8   ping, confirmation: the number of the group's view as the monitor knows it; else 0
  *  56     8   ack, answer to a probe: the sequence of the ping or probe. Ping, confirmation: the position of the last
  *             change of the member's own state, 1 if the monitor knows of none, 0 from older nodes. Probe: 0
@@ -127,6 +127,26 @@ public final class Datagram {
     /** The time at which the member sent its ack, by its own clock. */
     public long memberSentNanos() {
         return number(40);
+    }
+
+    /** Only a ping has this field. */
+    public long fingerprint() {
+        return number(40);
+    }
+
+    /** Call this after {@link #bePing}, which writes 0. */
+    public void setFingerprint(long fingerprint) {
+        buffer.putLong(40, fingerprint);
+    }
+
+    /** Whether this is a probe of a node that may give the member work. */
+    public boolean offersWork() {
+        return type() == DatagramType.PROBE && number(40) == 1;
+    }
+
+    /** Call this after {@link #beProbe}. */
+    public void setOffersWork(boolean offers) {
+        buffer.putLong(40, offers ? 1 : 0);
     }
 
     public long view() {

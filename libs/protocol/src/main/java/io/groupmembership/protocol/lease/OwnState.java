@@ -43,6 +43,9 @@ public record OwnState(
     /** After this silence, an agent moves to another node. */
     public static final long SILENCE_LIMIT_NANOS = 12_000_000_000L;
 
+    /** The {@link #fingerprint} of a member whose agent must keep its stream. Older nodes send this to all members. */
+    public static final long NEEDS_STREAM = 0;
+
     /** For a member that is not known to be idle. */
     public OwnState(
             long view,
@@ -74,6 +77,18 @@ public record OwnState(
                 shards,
                 false,
                 false);
+    }
+
+    /**
+     * The state of an idle member as one number, which its pings carry. It is the same on every node, and is no hash: two
+     * states never share one. The order of the bits is part of the heartbeat protocol.
+     */
+    public long fingerprint() {
+        long bits = leadOrder;
+        for (boolean flag : new boolean[] {drained, ready, yields, boundToRun, outlasts, revoked, terminating, idle}) {
+            bits = (bits << 1) | (flag ? 1 : 0);
+        }
+        return idle ? bits : NEEDS_STREAM;
     }
 
     /** For an incarnation that is not in the view. */

@@ -34,6 +34,7 @@ public class StreamLag {
     /** From heartbeats without a position. */
     private long bareView;
 
+    private boolean expectsEvent;
     private long behindSinceNanos;
     private long leaseEndsNanos;
     private long progressNanos;
@@ -69,6 +70,12 @@ public class StreamLag {
         }
     }
 
+    /** An agent without a stream needs one now. It counts as behind until its next event. */
+    public void expectEvent(long nowNanos) {
+        expectsEvent = true;
+        behindSinceNanos = nowNanos;
+    }
+
     public void leaseEndsAt(long endsNanos, long nowNanos) {
         if (leaseEndsNanos - nowNanos <= 0) {
             moves = 0;
@@ -86,6 +93,7 @@ public class StreamLag {
     public void reached(long view, long position) {
         knownView = view;
         knownPosition = position;
+        expectsEvent = false;
         moves = 0;
         if (position != 0 && leaseEndsNanos - progressNanos <= 0 && restEndsNanos.isEmpty()) {
             restEndsNanos = OptionalLong.of(progressNanos + restNanos());
@@ -109,7 +117,8 @@ public class StreamLag {
 
     /** Whether a heartbeat has shown that changes are missing. */
     public boolean isBehind() {
-        return knownPosition == 0 ? heardView > knownView : heardPosition > knownPosition || bareView > knownView;
+        return expectsEvent
+                || (knownPosition == 0 ? heardView > knownView : heardPosition > knownPosition || bareView > knownView);
     }
 
     /** The time until the agent moves, unless something happens before; not positive if it should move now. */
@@ -121,6 +130,8 @@ public class StreamLag {
         } else if (restEndsNanos.isPresent()) {
             untilRested = restEndsNanos.getAsLong() - nowNanos;
         }
-        return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (patienceNanos << moves));
+        // a new connection needs a handshake, however short the interval is
+        long timeoutNanos = expectsEvent ? SECOND_NANOS : patienceNanos;
+        return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (timeoutNanos << moves));
     }
 }

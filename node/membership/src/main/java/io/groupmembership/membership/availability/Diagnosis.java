@@ -139,7 +139,8 @@ public record Diagnosis(
                 new Cause("Stalled", "does not do that work, because its agent can't use the nodes' API", true, since);
             case DISCONNECTED ->
                 new Cause("Disconnected", "can't use the nodes' API, so it can't take or hand over work", false, since);
-            case SILENT, AVAILABLE, STOPPING -> new Cause("Silent", "does not answer heartbeats" + waits, true, since);
+            case SILENT, AVAILABLE, CONNECTING, STOPPING ->
+                new Cause("Silent", "does not answer heartbeats" + waits, true, since);
         });
     }
 

@@ -12,7 +12,7 @@ public interface Prober {
     /** Such a probe follows this policy instead of the group's, so it gives up after 1.2 s. */
     GroupPolicy POLICY = new GroupPolicy(2_000, 1, 1);
 
-    /** Asks the member's agent now. The answer comes exactly once, on the caller's thread. */
+    /** Asks the member's agent now; an idle one connects first. The answer comes exactly once, on the caller's thread. */
     void probe(GroupKey group, Member member, Consumer<Availability> answer);
 
     /** Whether the member is one of the {@link ReportedMembers}. */

@@ -51,6 +51,7 @@ public class MemberMonitor {
     private final PingRounds rounds;
     private GroupPolicy policy;
     private List<Member.Seat> seats;
+    private long fingerprint;
     private long leaseNanos;
     private long dueNanos;
 
@@ -78,6 +79,7 @@ public class MemberMonitor {
         this.lease = lease;
         this.begunNanos = nowNanos;
         this.policy = member.policy();
+        this.fingerprint = member.fingerprint();
         this.seats = member.member().seats();
         this.dueNanos = hasLease(member) ? nowNanos : firstNanos;
         this.rounds = new PingRounds(policy, dueNanos, firstNanos, isOneOfThree());
@@ -122,6 +124,15 @@ public class MemberMonitor {
 
     void setSeats(List<Member.Seat> newSeats) {
         seats = newSeats;
+    }
+
+    /** The fingerprint of the member's own state as it is now. */
+    public long fingerprint() {
+        return fingerprint;
+    }
+
+    void setFingerprint(long newFingerprint) {
+        fingerprint = newFingerprint;
     }
 
     PeerFindings peers() {
@@ -259,6 +270,11 @@ public class MemberMonitor {
     public long pingSequence(long nowNanos) {
         sequence = Math.max(sequence + 1, (nowNanos - begunNanos) / NANOS_PER_MICRO);
         return sequence;
+    }
+
+    /** Whether the member has answered this ping or a later one. */
+    boolean hasAnswered(long pingSequence) {
+        return answeredSequence >= pingSequence;
     }
 
     /** The sequence of the next confirmation. */

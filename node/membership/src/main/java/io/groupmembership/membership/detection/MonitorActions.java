@@ -22,6 +22,9 @@ public interface MonitorActions {
     /** Send the member a ping with this sequence. */
     void ping(MemberMonitor watch, long sequence);
 
+    /** Call {@link ChangeNotice#send} now, and again whenever it says, even after the watch has ended. */
+    default void announce(MemberMonitor watch, ChangeNotice notice) {}
+
     /** The member has missed a round. */
     default void missed(MemberMonitor watch) {}
 

@@ -4,6 +4,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param view the number of the group's view, which pings carry
  * @param seat a seat that the node holds
  * @param hasWork whether it led or took shards when the node took it over
+ * @param fingerprint of its own state, which pings carry
  */
-public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat, boolean hasWork) {
+public record MonitoredMember(
+        GroupKey group, Member member, GroupPolicy policy, long view, int seat, boolean hasWork, long fingerprint) {
     public MonitoredMember {
         policy = policy.forMember(member.spec());
     }
 
     public MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat) {
-        this(group, member, policy, view, seat, false);
+        this(group, member, policy, view, seat, false, OwnState.NEEDS_STREAM);
     }
 
     /** For a member with one monitor, or a probe. */
@@ -46,11 +49,15 @@ public record MonitoredMember(GroupKey group, Member member, GroupPolicy policy,
         }
         boolean held = member.seatNumbers().contains(otherSeat)
                 && member.seat(otherSeat).slot() == member.seat(seat).slot();
-        return held ? new MonitoredMember(group, member, policy, view, otherSeat) : null;
+        return held ? new MonitoredMember(group, member, policy, view, otherSeat, hasWork, fingerprint) : null;
     }
 
     public MonitoredMember withWork(boolean works) {
-        return new MonitoredMember(group, member, policy, view, seat, works);
+        return new MonitoredMember(group, member, policy, view, seat, works, fingerprint);
+    }
+
+    public MonitoredMember withFingerprint(long newFingerprint) {
+        return new MonitoredMember(group, member, policy, view, seat, hasWork, newFingerprint);
     }
 
     public String memberId() {

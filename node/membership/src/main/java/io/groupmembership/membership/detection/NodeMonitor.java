@@ -10,6 +10,7 @@ import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.NodeLease;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *       withdrawn by committing a new epoch.
  *   <li>A member on this node's machine goes to another node: see {@link SharedMachine}.
  *   <li>A member that answers, but can't do its work, may lose its lease: see {@link Disconnection}.
+ *   <li>An idle member hears of a change of its state at once: see {@link ChangeNotice}.
  * </ul>
  *
  * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} and
@@ -182,7 +184,26 @@ public class NodeMonitor {
             policyChanged(watch, member.policy());
         }
         watch.setSeats(member.member().seats());
+        changed(watch, member.fingerprint(), nowNanos);
         revoked(watch, member.member(), nowNanos);
+    }
+
+    /** Sets the fingerprint for a member's pings. If the member was removed, call this before {@link #gone}. */
+    public void changed(long incarnation, long fingerprint, long nowNanos) {
+        for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
+            MemberMonitor watch = find(incarnation, seat);
+            if (watch != null) {
+                changed(watch, fingerprint, nowNanos);
+            }
+        }
+    }
+
+    private void changed(MemberMonitor watch, long fingerprint, long nowNanos) {
+        long before = watch.fingerprint();
+        watch.setFingerprint(fingerprint);
+        if (before != fingerprint && before != OwnState.NEEDS_STREAM) {
+            actions.announce(watch, new ChangeNotice(watch, nodeLease, nowNanos));
+        }
     }
 
     /** The member was removed, or has another monitor. */

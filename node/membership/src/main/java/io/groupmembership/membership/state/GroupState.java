@@ -29,10 +29,8 @@ final class GroupState {
 
     private @Nullable String leader;
 
-    private record NextInLine(long view, long incarnation) {}
-
-    /** Cached, because every agent's stream asks, and the search may visit all members. */
-    private NextInLine next = new NextInLine(-1, 0);
+    /** The last known next in line, cached because each change asks for it, and the search may visit all members. */
+    private Optional<Member> next = Optional.empty();
 
     /** @param view the number before this group's first view */
     GroupState(GroupKey key, long view, long changedAtMillis, long changedAtIndex) {
@@ -107,7 +105,7 @@ final class GroupState {
             Set<Long> changed = shards.settle(applying.entry().leaderMillis());
             shards = shards.isBlank() ? null : shards;
             applying.events().shardsChanged(key, changed);
-            applying.events().concerned(changed, numbers.of(applying.logIndex()));
+            applying.events().concerned(key, changed, numbers.of(applying.logIndex()));
         }
     }
 
@@ -143,6 +141,9 @@ final class GroupState {
     }
 
     List<Member> standbys(int most) {
+        if (members.candidates() < 2) {
+            return List.of();
+        }
         TreeMap<Long, Member> line = new TreeMap<>();
         for (Member member : members.inOrder()) {
             // no order is smaller than its member's incarnation
@@ -159,19 +160,14 @@ final class GroupState {
         return line.values().stream().skip(1).toList();
     }
 
-    /** Only for readers, because the view's number changes after the members. */
+    /** Like the leader, it stays the same as long as it keeps its order, and does not move up. */
     long nextInLine() {
-        NextInLine known = next;
-        if (known.view != view) {
-            known = new NextInLine(
-                    view,
-                    standbys(1).stream()
-                            .mapToLong(Member::incarnation)
-                            .findFirst()
-                            .orElse(0));
-            next = known;
-        }
-        return known.incarnation;
+        Optional<Member> found = next.flatMap(last ->
+                        members.byIncarnation(last.incarnation()).filter(now -> now.leadOrder() == last.leadOrder()))
+                .filter(one -> one.incarnation() != leads().orElseThrow().incarnation())
+                .or(() -> standbys(1).stream().findFirst());
+        next = found;
+        return found.map(Member::incarnation).orElse(0L);
     }
 
     /** The memberId of the member that leads. */
@@ -195,7 +191,7 @@ final class GroupState {
             }
         }
         leader = null;
-        Optional<Member> leads = members.hasCandidates() ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
+        Optional<Member> leads = members.candidates() > 0 ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
         leading = leads.orElse(null);
         return leads;
     }

@@ -220,6 +220,7 @@ class MemberRules {
             next.applying()
                     .events()
                     .concerned(
+                            next.group().key(),
                             Set.of(member.incarnation()),
                             tables.numbers().of(next.applying().logIndex()));
         }

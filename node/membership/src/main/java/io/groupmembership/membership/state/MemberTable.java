@@ -79,9 +79,9 @@ final class MemberTable {
         return describedBytes;
     }
 
-    /** Whether any member may lead. A search for the leader would visit all of them if none may. */
-    boolean hasCandidates() {
-        return candidates > 0;
+    /** How many members may lead. A search for more than these would visit all members. */
+    int candidates() {
+        return candidates;
     }
 
     /** @param sign 1 for a member that is added, -1 for one that is taken out */

@@ -34,9 +34,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The replicated state: groups and their views, nodes, policies, removals, key-value entries, and the results that make
@@ -368,6 +371,31 @@ public final class MembershipState {
                         removal.reason().word(),
                         wasDrained(removal).orElse(null)))
                 .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null, null));
+    }
+
+    /** The {@link OwnState#fingerprint} for the pings of this incarnation. */
+    public long fingerprint(GroupKey key, Member member) {
+        return member.spec()
+                .instance()
+                .filter(_ -> member.hasLease())
+                .map(instance -> ownState(key, member.memberId(), member.incarnation(), instance)
+                        .fingerprint())
+                .orElse(OwnState.NEEDS_STREAM);
+    }
+
+    /**
+     * The fingerprints that may have changed with {@link EventSink#concerned}, by incarnation. They include that of the
+     * next in line, which may have moved up without a change of its own.
+     *
+     * @param slot of the node whose members are wanted
+     */
+    public Map<Long, Long> fingerprintsAfter(GroupKey key, Set<Long> concerned, int slot) {
+        Map<Long, Long> fingerprints = new TreeMap<>();
+        Stream.concat(concerned.stream(), Stream.of(nextInLine(key)))
+                .flatMap(incarnation -> living(key, incarnation).stream())
+                .filter(member -> member.seatsAt(slot) > 0)
+                .forEach(member -> fingerprints.put(member.incarnation(), fingerprint(key, member)));
+        return fingerprints;
     }
 
     private Optional<Boolean> wasDrained(RemovalRecord removal) {

@@ -173,7 +173,7 @@ final class NextView {
         if (leader != leaderBefore && leader != 0) {
             concerned.add(leader);
         }
-        applying.events().concerned(concerned, change.position());
+        applying.events().concerned(group.key(), concerned, change.position());
         group.settleShards(applying, tables.numbers());
         group.countIn(tables.namespaces());
     }

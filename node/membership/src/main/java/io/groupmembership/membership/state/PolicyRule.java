@@ -76,6 +76,7 @@ final class PolicyRule {
         if (policy.outlasts() != before.outlasts()) {
             applying.events()
                     .concerned(
+                            group.key(),
                             Arrays.stream(group.members().toArray())
                                     .map(Member::incarnation)
                                     .collect(Collectors.toSet()),

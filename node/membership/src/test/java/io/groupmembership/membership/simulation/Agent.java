@@ -15,6 +15,7 @@ import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
@@ -33,6 +34,7 @@ import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.sidecar.rules.Shutdown;
 import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.StreamSuspension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +150,11 @@ class Agent extends Client implements Life.Links, Remarks {
             @Override
             protected Duration idlePatience() {
                 return simulation.parts.idlePatience(super.idlePatience());
+            }
+
+            @Override
+            protected StreamSuspension streamSuspension() {
+                return simulation.parts.streamSuspension(new SplittableRandom(number + 6));
             }
 
             @Override
@@ -380,7 +387,16 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     void heardOf(long incarnation, News news, long intervalNanos) {
-        tell(agent -> agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos));
+        tell(agent -> {
+            agent.pinged(
+                    incarnation, isReleased ? OwnState.NEEDS_STREAM : news.fingerprint(), intervalNanos, host.pingPath);
+            agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos);
+        });
+    }
+
+    @Override
+    void expectWork() {
+        tell(agent -> agent.life().expectWork());
     }
 
     @Override

@@ -54,6 +54,8 @@ final class AgentCalls {
     private Node node;
     private @Nullable ViewStream stream;
 
+    int openedStreams;
+
     /** The incarnation whose lists of shards it follows, and at which node; 0 if it follows none. */
     private long listing;
 
@@ -395,6 +397,7 @@ final class AgentCalls {
     private void follow(Errand.Follow errand) {
         ViewStream opened = new ViewStream(simulation, agent, node, errand);
         stream = opened;
+        openedStreams++;
         opened.open();
         long openedNanos = world.now();
         int before = hastyIdleMoves;
@@ -453,6 +456,10 @@ final class AgentCalls {
     /** A repeated join ends the stream too, but not for lack of patience. */
     void forgetIdleMoves() {
         hastyIdleMoves = -1;
+    }
+
+    boolean hasStream() {
+        return stream != null;
     }
 
     boolean hasSilentStream() {

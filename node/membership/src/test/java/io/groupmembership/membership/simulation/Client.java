@@ -244,7 +244,7 @@ class Client extends Actor {
     record Address(Node monitor, long incarnation, int seat, int epoch) {}
 
     /** What a heartbeat says about the state. */
-    record News(long view, long ownPosition) {}
+    record News(long view, long ownPosition, long fingerprint) {}
 
     /** An old agent drops the datagrams of seats 1 to 3 as malformed. */
     private boolean drops(Address from) {
@@ -293,8 +293,13 @@ class Client extends Actor {
         return Availability.AVAILABLE;
     }
 
-    void probed(Node prober, long incarnation, Consumer<Availability> answer) {
+    void expectWork() {}
+
+    void probed(Node prober, long incarnation, boolean offersWork, Consumer<Availability> answer) {
         if (heartbeat.seat(SeatHeartbeats.ONLY_SEAT).probed(incarnation) != MemberHeartbeat.NONE) {
+            if (offersWork && simulation.plan.hasIdleMembers() && simulation.parts.probesOfferWork()) {
+                expectWork();
+            }
             Availability said = availability();
             simulation.toNodeByUdp(this, prober, () -> answer.accept(said));
         }

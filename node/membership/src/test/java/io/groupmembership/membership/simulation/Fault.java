@@ -55,6 +55,7 @@ record Fault(Kind kind, long atMillis, long seed) {
 
             case COMMANDS -> simulation.hasCommands = true;
             case CURRENT_AGENTS -> {} // read from the plan, because it sets the nodes' timing
+            case IDLE_MEMBERS -> {} // read from the plan
             case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
             case SEAT_THE_SUSPECTED -> ofMembers.seatTheSuspected();
             case CUT_SEATS -> ofMembers.cutSeats();
@@ -213,7 +214,9 @@ record Fault(Kind kind, long atMillis, long seed) {
         LOSE_MACHINE,
         END_PROGRAM,
         END_AGENT,
-        HANG_PROGRAM
+        HANG_PROGRAM,
+        /** Pings carry fingerprints. The other plans keep the schedules that they had with nodes of 0.3.0. */
+        IDLE_MEMBERS
     }
 
     /** What a plan for liveness draws. */

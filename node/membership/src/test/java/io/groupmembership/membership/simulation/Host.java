@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.protocol.heartbeat.DatagramPath;
 import java.util.Optional;
 
 /** The machine or pod of one memberId. Its faults outlast its agents. */
@@ -17,6 +18,7 @@ final class Host {
 
     Http http = Http.WORKS;
     boolean heartbeatsAreCut;
+    DatagramPath pingPath = DatagramPath.UDP;
 
     /** Present if its agents know only this node. */
     Optional<Node> onlyNode = Optional.empty();

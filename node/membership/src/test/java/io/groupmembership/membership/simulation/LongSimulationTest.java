@@ -24,6 +24,7 @@ class LongSimulationTest {
         assertNothingBreaks("choices", Plan::ofChoices, ChoiceSimulationTest.QUICK_SEEDS, 300);
         assertNothingBreaks("outlast", Plan::ofOutlast, OutlastSimulationTest.QUICK_SEEDS, 300);
         assertNothingBreaks("liveness", Plan::ofLiveness, LivenessSimulationTest.QUICK_SEEDS, 300);
+        assertNothingBreaks("idle", Plan::ofIdle, IdleSimulationTest.QUICK_SEEDS, 200);
     }
 
     private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count)

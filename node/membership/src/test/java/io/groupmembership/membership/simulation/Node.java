@@ -22,6 +22,7 @@ import io.groupmembership.membership.state.OldAgents;
 import io.groupmembership.membership.state.RestoreWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.lease.OwnState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -192,10 +193,31 @@ final class Node extends Actor implements EventSink {
                 || (simulation.plan.seed() % 3 == 0 && place % 2 == 0 && !simulation.plan.checksLiveness());
     }
 
-    Client.News newsFor(MonitoredMember member) {
+    private boolean sendsFingerprints() {
+        return simulation.plan.hasIdleMembers() && !sendsWholeViews();
+    }
+
+    private MonitoredMember withFingerprint(MonitoredMember one) {
+        return sendsFingerprints() && (one.assignmentEpoch() == 1 || simulation.parts.newMonitorsKnowFingerprints())
+                ? one.withFingerprint(state.fingerprint(one.group(), one.member()))
+                : one;
+    }
+
+    private int slot() {
+        return state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
+    }
+
+    Client.News newsFor(MemberMonitor watch) {
+        MonitoredMember member = watch.member();
+        if (watch.fingerprint() != OwnState.NEEDS_STREAM
+                && watch.equals(heartbeats.monitor.find(watch.incarnation(), watch.seat()))
+                && watch.fingerprint() != state.fingerprint(member.group(), member.member())) {
+            throw new Violation("fingerprint: " + nodeId + " hides a change from " + member.memberId());
+        }
         return new Client.News(
                 state.viewNumber(member.group()),
-                sendsWholeViews() ? 0 : simulation.parts.ownPosition(concerns.positionOf(member.incarnation())));
+                sendsWholeViews() ? 0 : simulation.parts.ownPosition(concerns.positionOf(member.incarnation())),
+                watch.fingerprint());
     }
 
     private void concern(LongPredicate incarnations) {
@@ -283,6 +305,7 @@ final class Node extends Actor implements EventSink {
                         me.slot(),
                         (group, member) -> members.add(MonitoredMember.by(
                                 me.slot(), group.group(), member, state.policy(group.group()), group.view()))));
+        members.replaceAll(this::withFingerprint);
         return members;
     }
 
@@ -323,10 +346,23 @@ final class Node extends Actor implements EventSink {
     }
 
     @Override
-    public void concerned(Set<Long> incarnations, long position) {
+    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
         if (simulation.parts.tellsOfConcerns()) {
             incarnations.forEach(incarnation -> concerns.add(incarnation, position));
             concern(incarnations::contains);
+        }
+        if (sendsFingerprints()) {
+            if (state.nextInLine(group)
+                    != state.standbys(group, 1).stream()
+                            .mapToLong(Member::incarnation)
+                            .sum()) {
+                throw new Violation("next in line: the cache of " + nodeId + " is out of date");
+            }
+            state.fingerprintsAfter(group, incarnations, slot()).forEach((incarnation, fingerprint) -> {
+                if (incarnations.contains(incarnation) || simulation.parts.tellsNextInLine()) {
+                    heartbeats.monitor.changed(incarnation, fingerprint, clockNow());
+                }
+            });
         }
     }
 
@@ -350,11 +386,11 @@ final class Node extends Actor implements EventSink {
         if (member.assignmentEpoch() > 1) {
             simulation.takeoverNanos = world.now();
         }
-        int slot = state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
+        int slot = slot();
         if (member.seatsAt(slot) > 0) {
             world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
-            heartbeats.assigned(MonitoredMember.by(
-                    slot, group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)), 0));
+            heartbeats.assigned(withFingerprint(MonitoredMember.by(
+                    slot, group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)), 0)));
         } else {
             heartbeats.monitor.gone(member.incarnation());
         }
@@ -363,6 +399,7 @@ final class Node extends Actor implements EventSink {
     @Override
     public void gone(GroupKey group, Member member) {
         concern(incarnation -> incarnation == member.incarnation());
+        heartbeats.monitor.changed(member.incarnation(), OwnState.NEEDS_STREAM, clockNow());
         heartbeats.monitor.gone(member.incarnation());
     }
 

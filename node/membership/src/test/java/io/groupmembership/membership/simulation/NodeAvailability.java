@@ -43,7 +43,10 @@ final class NodeAvailability implements Succession.Log {
             public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
                 if (isCurrent()) {
                     node.heartbeats.probe(
-                            member, POLICY.intervalMillis() * World.MILLI, answer.andThen(_ -> afterAnswer.run()));
+                            member,
+                            POLICY.intervalMillis() * World.MILLI,
+                            true,
+                            answer.andThen(_ -> afterAnswer.run()));
                 } else {
                     answer.accept(Availability.AVAILABLE);
                 }

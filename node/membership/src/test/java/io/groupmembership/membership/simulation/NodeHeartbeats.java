@@ -6,6 +6,7 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.detection.ChangeNotice;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -105,8 +106,23 @@ final class NodeHeartbeats implements MonitorActions {
     public void ping(MemberMonitor watch, long sequence) {
         Watch pinged = (Watch) watch;
         long repeatNanos = watch.partNanos();
-        Client.News news = node.newsFor(watch.member());
+        Client.News news = node.newsFor(watch);
         simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, news));
+    }
+
+    @Override
+    public void announce(MemberMonitor watch, ChangeNotice notice) {
+        sendAt(world.now(), watch, notice, simulation.parts.noticePings());
+    }
+
+    private void sendAt(long trueNanos, MemberMonitor watch, ChangeNotice notice, int pingsLeft) {
+        if (pingsLeft > 0) {
+            world.timer(
+                    node,
+                    trueNanos + lateNanos,
+                    () -> notice.send(node.clockNow(), sequence -> ping(watch, sequence))
+                            .ifPresent(next -> sendAt(node.clock.trueTimeOf(next), watch, notice, pingsLeft - 1)));
+        }
     }
 
     void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos, Availability said) {
@@ -132,7 +148,7 @@ final class NodeHeartbeats implements MonitorActions {
 
     private void confirm(Watch watch, long ackSentNanos, long leaseNanos) {
         long sequence = watch.nextSequence();
-        Client.News news = node.newsFor(watch.member());
+        Client.News news = node.newsFor(watch);
         simulation.toMember(
                 node,
                 watch.client,
@@ -236,27 +252,32 @@ final class NodeHeartbeats implements MonitorActions {
                 peer.heartbeats.probe(
                         member,
                         intervalNanos,
+                        false,
                         answer -> peer.heartbeats.tell(node, member, answer != Availability.SILENT));
             }
         });
     }
 
-    void probe(Member member, long intervalNanos, Consumer<Availability> answer) {
-        probe(member, new PeerProbe(intervalNanos, node.clockNow()), answer);
+    void probe(Member member, long intervalNanos, boolean offersWork, Consumer<Availability> answer) {
+        probe(member, new PeerProbe(intervalNanos, node.clockNow()), offersWork, answer);
     }
 
-    private void probe(Member member, PeerProbe probe, Consumer<Availability> answer) {
+    private void probe(Member member, PeerProbe probe, boolean offersWork, Consumer<Availability> answer) {
+        Runnable scheduleTurn = () -> world.timer(
+                node, node.clock.trueTimeOf(probe.dueNanos()), () -> probe(member, probe, offersWork, answer));
         switch (probe.turn(node.clockNow())) {
             case PING -> {
                 simulation.toMember(
                         node,
                         simulation.clientOf(member),
-                        it -> it.probed(node, member.incarnation(), said -> {
-                            if (probe.answered()) {
+                        it -> it.probed(node, member.incarnation(), offersWork, said -> {
+                            if (offersWork && probe.retryAfter(said, node.clockNow())) {
+                                scheduleTurn.run();
+                            } else if (probe.answered()) {
                                 answer.accept(said);
                             }
                         }));
-                world.timer(node, node.clock.trueTimeOf(probe.dueNanos()), () -> probe(member, probe, answer));
+                scheduleTurn.run();
             }
             case FAILED -> answer.accept(Availability.SILENT);
             case NOTHING -> {}

@@ -34,6 +34,7 @@ import io.groupmembership.sidecar.rules.LateGoodbyes;
 import io.groupmembership.sidecar.rules.OwnLease;
 import io.groupmembership.sidecar.rules.Remarks;
 import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.StreamSuspension;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -192,6 +193,27 @@ class Parts implements SimulatedState.Mutation {
 
     StreamLag streamLag(long nowNanos) {
         return new StreamLag(nowNanos);
+    }
+
+    StreamSuspension streamSuspension(SplittableRandom random) {
+        return new StreamSuspension(random);
+    }
+
+    /** How many pings of a notice a node sends. */
+    int noticePings() {
+        return Integer.MAX_VALUE;
+    }
+
+    boolean probesOfferWork() {
+        return true;
+    }
+
+    boolean tellsNextInLine() {
+        return true;
+    }
+
+    boolean newMonitorsKnowFingerprints() {
+        return true;
     }
 
     /** What a heartbeat says about the last change of its member's state. */

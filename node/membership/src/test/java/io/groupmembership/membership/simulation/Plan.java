@@ -294,6 +294,30 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
                 List.copyOf(faults));
     }
 
+    /** One of the plans with agents, with more members, of which the idle ones have no stream. */
+    static Plan ofIdle(long seed) {
+        SplittableRandom random = new SplittableRandom(seed + 8 * ANOTHER_STREAM);
+        Plan usual = switch (random.nextInt(8)) {
+            case 0 -> ofCommands(seed);
+            case 1 -> ofAgents(seed);
+            case 2 -> ofChoices(seed);
+            case 3 -> ofOutlast(seed);
+            case 4 -> ofMixed(seed);
+            default -> ofLiveness(seed);
+        };
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        long firstMillis = usual.checksLiveness() ? FIRST_JOIN_MILLIS : 2_000;
+        for (int i = 0; i < 2; i++) {
+            faults.add(new Fault(Fault.Kind.NEW_MEMBER, firstMillis + random.nextLong(4_000), random.nextLong()));
+        }
+        faults.add(new Fault(Fault.Kind.IDLE_MEMBERS, 0, 0));
+        return usual.with(faults);
+    }
+
+    boolean hasIdleMembers() {
+        return !faults.isEmpty() && faults.getLast().kind() == Fault.Kind.IDLE_MEMBERS;
+    }
+
     boolean checksLiveness() {
         return ending == Ending.NOTHING_HEALS;
     }

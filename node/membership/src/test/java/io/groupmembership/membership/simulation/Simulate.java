@@ -30,7 +30,8 @@ public final class Simulate {
             Plan::ofAgents,
             Plan::ofChoices,
             Plan::ofOutlast,
-            Plan::ofLiveness);
+            Plan::ofLiveness,
+            Plan::ofIdle);
 
     private Simulate() {}
 
@@ -69,9 +70,10 @@ public final class Simulate {
                         case "choices" -> List.of(Plan::ofChoices);
                         case "outlast" -> List.of(Plan::ofOutlast);
                         case "liveness" -> List.of(Plan::ofLiveness);
+                        case "idle" -> List.of(Plan::ofIdle);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, jobs, seats, shards, mixed, agents, choices, outlast or liveness");
+                                    "--only must be membership, lead, commands, jobs, seats, shards, mixed, agents, choices, outlast, liveness or idle");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -48,6 +48,10 @@ public class AgentParts {
         return new StreamLag(nowNanos);
     }
 
+    protected StreamSuspension streamSuspension() {
+        return new StreamSuspension(random);
+    }
+
     /** How long an idle member without a lease stays with a node that has not answered. A busy node lets it wait. */
     protected Duration idlePatience() {
         return Duration.ofSeconds(8);

@@ -273,6 +273,14 @@ public class AgentState {
         }
     }
 
+    /** Notes the fingerprint in a ping.  */
+    public void pinged(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
+
+        life.following()
+                .filter(_ -> ofIncarnation == incarnation)
+                .ifPresent(following -> following.pinged(fingerprint, intervalNanos, path));
+    }
+
     /** Extends the lease of this incarnation after a confirmation that arrived by this path. */
     public void confirmed(long ofIncarnation, long endsNanos, DatagramPath path) {
         if (!holds || incarnation != ofIncarnation || endsNanos - agenda.now() <= 0) {

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StreamLag;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * after a random wait. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag} decides.
  *
  * <p>An idle member waits longer, and gives each node more time. Thousands of them may lose their streams together, and
- * must not keep out the members that have work.
+ * must not keep out the members that have work. Most of the time it has no stream: see {@link StreamSuspension}.
  *
  * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group. They
  * start with the change that added the member, so that a join into a large group does not require the whole view. If
@@ -30,6 +31,9 @@ public final class Following implements Life.Stage {
     /** The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected. */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(2);
 
+    /** The same for a suspended stream. It allows for one attempt at a node that has died meanwhile. */
+    private static final Duration RESUME_TIME = Duration.ofSeconds(3);
+
     private enum Subject {
         UNKNOWN,
         OWN_STATE,
@@ -41,13 +45,15 @@ public final class Following implements Life.Stage {
 
     private final AgentState agent;
     private final Backoff backoff;
+    private final StreamSuspension suspension;
     private long knownView;
     private boolean fullViewNeeded;
     private long openedNanos;
     private long progressNanos;
-    private boolean isListedAsIdle;
+
     private boolean isCurrent;
     private long connectedUntilNanos;
+    private long connectingUntilNanos;
 
     /** Of the last event. */
     private Subject subject = Subject.UNKNOWN;
@@ -61,13 +67,16 @@ public final class Following implements Life.Stage {
         this.incarnation = incarnation;
         lag = agent.parts.streamLag(agent.agenda.now());
         backoff = Backoff.ofRequests(agent.parts.random());
+        suspension = agent.parts.streamSuspension();
         knownView = Math.max(0, view - 1);
+        connectingUntilNanos = agent.agenda.now();
         connectedUntilNanos = agent.agenda.now();
         // otherwise the stream could begin after a change of this member
         fullViewNeeded = !isFirstView;
     }
 
     Following resumed() {
+        needStream();
         doubts = 0;
         return this;
     }
@@ -88,7 +97,7 @@ public final class Following implements Life.Stage {
     }
 
     void guard() {
-        if (!agent.life().lane().isBusy()) {
+        if (!agent.life().lane().isBusy() || suspension.isSuspended()) {
             return;
         }
         if (nanosUntilMove() <= 0) {
@@ -115,7 +124,11 @@ public final class Following implements Life.Stage {
 
     /** Whether the member has no work and is not next in line, and no heartbeat has shown a change since. */
     public boolean isIdle() {
-        return isListedAsIdle && !lag.isBehind();
+        return suspension.isSuspended() || (suspension.isIdle() && !lag.isBehind());
+    }
+
+    boolean isSuspended() {
+        return suspension.isSuspended();
     }
 
     /** Ends the wait for the next stream. */
@@ -131,14 +144,51 @@ public final class Following implements Life.Stage {
         return subject == Subject.WHOLE_GROUP;
     }
 
-    /** Whether a stream is open, and has brought a view. */
+    /** Whether a stream has brought a view, and is open or suspended. */
     boolean isCurrent() {
-        return isCurrent;
+        return isCurrent || suspension.isSuspended();
     }
 
     /** Whether the agent would soon hear of work that the nodes give it. */
     boolean isConnected() {
-        return connectedUntilNanos - agent.agenda.now() > 0;
+        return suspension.isSuspended() || connectedUntilNanos - agent.agenda.now() > 0;
+    }
+
+    /** Whether the stream has only just been resumed, and has brought nothing yet. */
+    boolean isConnecting() {
+        return !isConnected() && connectingUntilNanos - agent.agenda.now() > 0;
+    }
+
+    /** Resumes a suspended stream at once, or keeps an open one for a while. */
+    void needStream() {
+        if (suspension.isSuspended()) {
+            connectedUntilNanos = agent.agenda.now();
+            connectingUntilNanos = agent.agenda.after(RESUME_TIME);
+            lag.expectEvent(agent.agenda.now());
+            hurry();
+            agent.agenda.changed();
+        }
+        suspension.resume(agent.agenda.now());
+    }
+
+    /** Suspends or resumes the stream. */
+    void pinged(long fingerprint, long intervalNanos, DatagramPath path) {
+        boolean udpWorks = suspension.udpWorksAfter(path, intervalNanos, agent.agenda.now());
+        if (!udpWorks || !suspension.matches(fingerprint) || agent.shards().wasAsked()) {
+            needStream();
+            return;
+        }
+        if (!agent.life().isIn(this) || agent.life().isStopping()) {
+            return;
+        }
+        if (isCurrent) {
+            suspension.suspendIfQuiet(intervalNanos, agent.agenda.now());
+        }
+        if (suspension.isSuspended()) {
+            doubts = 0;
+            isCurrent = false;
+            agent.life().disconnectFor(suspension.delayAfterPing(intervalNanos));
+        }
     }
 
     private void streamWorks() {
@@ -177,8 +227,12 @@ public final class Following implements Life.Stage {
         if (!agent.life().isIn(this)) {
             return false;
         }
+        if (suspension.isSuspended() && agent.life().lane().isCancelled()) {
+            return false;
+        }
         if (event.leftReason() == null) {
-            isListedAsIdle = event.lead() != null && event.lead().idle();
+            suspension.received(
+                    event.lead() == null ? OwnState.NEEDS_STREAM : event.lead().fingerprint(), agent.agenda.now());
         }
         PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
         switch (decision) {
@@ -228,8 +282,14 @@ public final class Following implements Life.Stage {
         if (!agent.life().isIn(this) || agent.life().isStopping()) {
             return false;
         }
+        if (suspension.isSuspended() && cancelled) {
+            return false;
+        }
         if (!cancelled) {
-            failure.ifPresent(why -> agent.remarks.sayAtTimes("the event stream broke, resuming it: " + why));
+            String what = suspension.isSuspended()
+                    ? "no heartbeats arrive, and a node can't say why: "
+                    : "the event stream broke, resuming it: ";
+            failure.ifPresent(why -> agent.remarks.sayAtTimes(what + why));
         }
         // a group that does not exist has no members, and a pod may read its group only while it is a member; but this
         // node may lag behind
@@ -237,6 +297,10 @@ public final class Following implements Life.Stage {
         if (doubts >= MAX_DOUBTS) {
             agent.life().doubt();
             return false;
+        }
+        if (suspension.isSuspended() && doubts == 0) {
+            lane.pause(suspension.delayAfterFailure(status == 0 ? agent.settings.nodeCount() : 1));
+            return true;
         }
         // neither a timeout nor a stream that ends after its first event is a success
         if (progressNanos - openedNanos > LASTING.toNanos()) {

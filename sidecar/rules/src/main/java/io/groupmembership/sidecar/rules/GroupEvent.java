@@ -59,7 +59,7 @@ public record GroupEvent(
                     own.yields(),
                     own.outlasts(),
                     own.revoked(),
-                    own.idle(),
+                    own.fingerprint(),
                     own.terminating());
         }
         Boolean wasDrained = own.wasDrained();
@@ -77,10 +77,10 @@ public record GroupEvent(
             boolean yields,
             boolean outlasts,
             boolean revoked,
-            boolean idle,
+            long fingerprint,
             boolean terminating) {
         public Lead(boolean drained, boolean ready, long order) {
-            this(drained, ready, order, false, false, false, false, false);
+            this(drained, ready, order, false, false, false, OwnState.NEEDS_STREAM, false);
         }
     }
 }

@@ -20,6 +20,10 @@ public final class Lane {
         return busy;
     }
 
+    boolean isCancelled() {
+        return cancelled;
+    }
+
     boolean isFree() {
         return !busy && agenda.hasReached(pauseEndsNanos);
     }

@@ -45,6 +45,9 @@ public final class Life {
         /** Answer none until the next incarnation. */
         default void end() {}
 
+        /** Close the connection that is kept for the next request. */
+        default void disconnect() {}
+
         /** Send this once, and report the status of an answer to {@link PodApplication#checked}. */
         default void repeat(Joining.Request join) {}
     }
@@ -125,9 +128,15 @@ public final class Life {
         return following;
     }
 
-    /** Whether a stream is open, and has told the agent about its member. */
+    /** Whether the agent knows its member's state, and follows it by a stream or by pings. */
     public boolean isInformed() {
         return following.filter(Following::isCurrent).isPresent();
+    }
+
+    /** Whether the agent does without its stream, and is not leaving. */
+    public boolean isSuspended() {
+        return !isStopping()
+                && following.filter(this::isIn).filter(Following::isSuspended).isPresent();
     }
 
     public Optional<Admission> admission() {
@@ -237,6 +246,18 @@ public final class Life {
     void follow() {
         followedSinceNanos = agent.agenda.now();
         enter(following.orElseThrow().resumed());
+    }
+
+    /** Closes all connections, and opens no stream for this long. */
+    void disconnectFor(Duration time) {
+        lane.cancel();
+        lane.pause(time);
+        links.disconnect();
+    }
+
+    /** The member may get work, so it needs its stream. */
+    public void expectWork() {
+        following.ifPresent(Following::needStream);
     }
 
     /** The lease is back after an outage, so the nodes answer again. */

@@ -36,6 +36,9 @@ public final class OwnAvailability {
         if (isConnected()) {
             return Availability.AVAILABLE;
         }
+        if (agent.life().following().filter(Following::isConnecting).isPresent()) {
+            return Availability.CONNECTING;
+        }
         boolean wantsLead = agent.settings.whileLeader().isPresent()
                 || agent.readers().isAnyConnected()
                 || agent.podApplication().isMissing()

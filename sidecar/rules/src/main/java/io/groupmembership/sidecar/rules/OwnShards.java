@@ -78,6 +78,7 @@ public final class OwnShards {
     private void asked() {
         if (!wasAsked) {
             wasAsked = true;
+            agent.life().expectWork();
             whenFirstAsked.run();
             whenFirstAsked = () -> {};
             agent.agenda.changed();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Thousands of members in one process: the load tool's {@code ScriptedCrowd}, or its counterpart for etcd. */
 record CrowdProcess(Process process) {
-    /** @param absent the members that have no stream, or at etcd no session */
+    /** @param absent the members that lack a lease or a stream that they need, or at etcd no session */
     record Counts(int joins, int absent, int lostLeases) {}
 
     static CrowdProcess start(List<String> command, Path log) throws IOException {
@@ -19,13 +19,17 @@ record CrowdProcess(Process process) {
     }
 
     /** The command that runs the agents of the build below this root. */
-    static List<String> agentsOf(Path home, String... arguments) {
+    static List<String> agentsOf(Path home, int members, String... arguments) {
         Path agent = Home.agentJar(home);
+        // a heap that has to grow would pause all agents for seconds
+        int megabytes = 1_024 + members / 12;
         return Stream.concat(
                         Stream.of(
                                 NodeLaunch.currentJava().toString(),
                                 "@" + Home.PATH.resolve("cli/bench/jvm.args"),
-                                "-Xms1g",
+                                "-Xms" + megabytes + "m",
+                                "-Xmx" + (megabytes + 2_048) + "m",
+                                "-Xmn512m",
                                 // the nodes choose this one anyway, and a second key for each attempt would overload
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",

@@ -19,7 +19,7 @@ class OverloadIT {
     void leadersWorkAndHandOverWhileMoreAgentsArriveThanTheNodesCanTake(@TempDir Path directory) throws Exception {
         // small, and without the second compiler, because other classes run beside it
         NodeLaunch launch = DefaultPod.launch().with("-XX:TieredStopAtLevel=1");
-        try (OverloadRig rig = new OverloadRig(directory, launch, Home.PATH)) {
+        try (OverloadRig rig = new OverloadRig(directory, launch, Home.PATH, 1_000)) {
             rig.crowd.join(10);
             await().atMost(OverloadRig.PATIENCE).until(() -> !rig.handshakesWait());
             rig.limit(300);

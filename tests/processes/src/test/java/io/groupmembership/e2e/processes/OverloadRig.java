@@ -44,7 +44,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
     private final HttpClient client;
 
     /** @param agents the root of the build whose agents run */
-    OverloadRig(Path directory, NodeLaunch launch, Path agents) throws Exception {
+    OverloadRig(Path directory, NodeLaunch launch, Path agents, int members) throws Exception {
         nodes = LocalCluster.create(directory.resolve("cluster"), LocalPorts.free(3), launch);
         try {
             nodes.useTls();
@@ -64,7 +64,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
             Path token = Files.writeString(tokens.resolve("bystander"), StandInApiServer.tokenOf("bystander"));
             bystanders = new Bystanders(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
             crowd = CrowdProcess.start(
-                    CrowdProcess.agentsOf(agents, urls, ca.toString(), tokens.toString()),
+                    CrowdProcess.agentsOf(agents, members, urls, ca.toString(), tokens.toString()),
                     directory.resolve("crowd.log"));
         } catch (Exception e) {
             nodes.close();
@@ -129,15 +129,23 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         return secondsSince(begun);
     }
 
-    boolean handshakesWait() throws IOException, InterruptedException {
+    void kill(int node) {
+        nodes.kill(nodes.nodeIds().get(node));
+    }
+
+    /** The lines of the first node's metrics that match. */
+    List<String> metrics(String pattern) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(nodes.urls().getFirst().resolve("/q/metrics"))
                 .timeout(PATIENCE)
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.ofLines())
-                        .body()
-                        .filter(line -> line.matches("gm_tls_handshakes_waiting [1-9].*"))
-                        .count()
-                > 0;
+                .body()
+                .filter(line -> line.matches(pattern))
+                .toList();
+    }
+
+    boolean handshakesWait() throws IOException, InterruptedException {
+        return !metrics("gm_tls_handshakes_waiting [1-9].*").isEmpty();
     }
 
     /** Returns whether the node has accepted the request. */

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,7 +71,7 @@ class OverloadSoak {
                     millicores + "m, a roll-out of " + perSecond + " a second",
                     () -> rig.crowd.replace(perSecond, LOAD_SECONDS));
             if (versions == Versions.CURRENT) {
-                measureRest(rig);
+                measureRest(rig.pids(), 10);
             }
         }
     }
@@ -173,7 +174,7 @@ class OverloadSoak {
                     rig,
                     "5,000 agents, a roll-out of 50 a second",
                     () -> rig.crowd.replace(50, LOAD_SECONDS));
-            measureRest(rig);
+            measureRest(rig.pids(), 10);
             pause(rig.pids());
             measureRecovery(versions, rig, "a pause of 15 s");
             pause(rig.pids());
@@ -181,6 +182,30 @@ class OverloadSoak {
             rig.restart(MILLICORES);
             measureRecovery(
                     versions, rig, "a pause of 15 s and a restart of " + Math.round(secondsSince(killed)) + " s");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED_AGENTS, 10000, 300, 90", "CURRENT, 10000, 300, 90", "CURRENT, 100000, 1000, 600"})
+    void idleMembers(Versions versions, int members, int millicores, int seconds) throws Throwable {
+        try (OverloadRig rig = start(versions, launch(versions), members, millicores)) {
+            print("after the joins: %s", rig.crowd.counts());
+            measureRest(rig.pids(), seconds);
+            print(
+                    "then: %s, %s",
+                    rig.crowd.counts(), rig.metrics("gm_(members|watchers) .*|jvm_memory_used_bytes.area=.heap.*"));
+            measureFault(rig, "a pause of 15 s", () -> pause(rig.pids()));
+            measureFault(rig, "a node's death", () -> rig.kill(2));
+            assertRecovers(versions, rig);
+        }
+    }
+
+    @Test
+    void etcdAtRest() throws Exception {
+        try (EtcdRig rig = new EtcdRig(directory, System.getProperty("gm.peers"))) {
+            join("etcd", rig.crowd, 10_000, rig.pids());
+            measureRest(rig.pids(), 90);
+            print("then: %s", rig.crowd.counts());
         }
     }
 
@@ -246,7 +271,7 @@ class OverloadSoak {
 
     private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
         OverloadRig rig = new OverloadRig(
-                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"));
+                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"), members);
         join(versions.name(), rig.crowd, members, rig.pids());
         rig.handOver();
         Thread.sleep(SETTLING);
@@ -270,16 +295,43 @@ class OverloadSoak {
         Signal.CONT.to(pids);
     }
 
-    private static void measureRest(OverloadRig rig) throws InterruptedException {
-        Duration time = Duration.ofSeconds(10);
+    /** Prints the average of the nodes, for each ten seconds and as the median of those. */
+    private static void measureRest(List<Long> nodes, int seconds) throws InterruptedException {
+        List<Long> millicores = new ArrayList<>();
         Thread.sleep(SETTLING);
-        Duration before = CpuTime.of(rig.pids());
-        Thread.sleep(time);
+        while (millicores.size() < seconds / 10) {
+            Duration before = CpuTime.of(nodes);
+            Thread.sleep(Duration.ofSeconds(10));
+            millicores.add(CpuTime.of(nodes).minus(before).toMillis() / 10 / nodes.size());
+        }
         print(
-                "at rest, a node uses %dm",
-                CpuTime.of(rig.pids()).minus(before).toMillis()
-                        / time.toSeconds()
-                        / rig.pids().size());
+                "at rest, a node uses %dm: %s",
+                millicores.stream().sorted().toList().get(millicores.size() / 2), millicores);
+    }
+
+    /** Also counts the TCP connections that this machine accepts from the fault until 20 s after the recovery. */
+    private static void measureFault(OverloadRig rig, String title, Executable fault) throws Throwable {
+        long connections = acceptedConnections();
+        int lostLeases = rig.crowd.counts().lostLeases();
+        Instant begun = Instant.now();
+        fault.execute();
+        String recovery = timeUntilComplete(rig.crowd);
+        Thread.sleep(Duration.ofSeconds(20));
+        print(
+                "%s: all are back after %s; %d leases lost; %d new connections; leaders ran nothing for up to %.1f s",
+                title,
+                recovery,
+                rig.crowd.counts().lostLeases() - lostLeases,
+                acceptedConnections() - connections,
+                rig.bystanders.idleSeconds(begun));
+    }
+
+    private static long acceptedConnections() throws IOException {
+        List<List<String>> table = Files.readAllLines(Path.of("/proc/net/snmp")).stream()
+                .filter(line -> line.startsWith("Tcp:"))
+                .map(line -> List.of(line.split(" ")))
+                .toList();
+        return Long.parseLong(table.getLast().get(table.getFirst().indexOf("PassiveOpens")));
     }
 
     private static void measureRecovery(Versions versions, OverloadRig rig, String title) throws Exception {

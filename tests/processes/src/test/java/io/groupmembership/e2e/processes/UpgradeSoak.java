@@ -264,6 +264,11 @@ class UpgradeSoak {
         mixed.join(Home.ofRelease(commit), "old", Readers.ALL);
         mixed.join(Home.PATH, "current", Readers.ALL);
         mixed.divide(12);
+        // the last in line has no stream, unless one of its monitors is old
+        Candidates standbys = candidates("standbys", released);
+        for (String memberId : List.of("a", "b", "c")) {
+            standbys.join(Home.PATH, memberId, Readers.ACKNOWLEDGING);
+        }
         Map<String, Long> before = Group.incarnations(mixed.group().view());
         JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
         Runnable eachLeadsInTurn = () -> {
@@ -271,6 +276,8 @@ class UpgradeSoak {
             mixed.handOver();
             mixed.awaitShards();
             assertThat(mixed.newViolations()).isEmpty();
+            standbys.handOver();
+            assertThat(standbys.newViolations()).isEmpty();
         };
 
         // when

@@ -1,0 +1,261 @@
+package io.groupmembership.membership.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.Member;
+import io.groupmembership.protocol.heartbeat.Availability;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.StreamSuspension;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Idle members do without a stream, and miss nothing. A scenario with a mutation must fail with it. */
+class IdleSimulationTest {
+    /** {@link LongSimulationTest} has more. */
+    static final int QUICK_SEEDS = 20;
+
+    @Test
+    void nothingBreaks() throws InterruptedException {
+        assertThat(Seeds.assertNothingBreaks("idle", Plan::ofIdle, 0, QUICK_SEEDS))
+                .isGreaterThan(2L * QUICK_SEEDS);
+    }
+
+    @Test
+    void aChangeArrivesAtOnceAlthoughItsFirstPingIsLost() {
+        check(noticeOf(1), group -> {
+            for (Agent agent : group.idle) {
+                agent.host.heartbeatsAreCut = true;
+                group.propose(agent.calls.amend(agent.heartbeat.incarnation(), new Command.Amendment.Drained(true)));
+            }
+            group.run(40);
+            group.idle.forEach(agent -> agent.host.heartbeatsAreCut = false);
+            group.run(200);
+            assertThat(group.idle).allMatch(agent -> agent.wasToldDrained);
+            group.run(15_000);
+            assertThat(group.idle).noneMatch(agent -> agent.calls.hasStream());
+        });
+    }
+
+    @Test
+    void aMemberThatBecomesNextInLineConnects() {
+        Parts mutation = new Parts() {
+            @Override
+            boolean tellsNextInLine() {
+                return false;
+            }
+        };
+        check(mutation, group -> {
+            for (int i = 0; i < 4; i++) {
+                group.nextInLine().leave();
+                group.run(1_000);
+                assertThat(group.nextInLine().calls.hasStream()).isTrue();
+            }
+        });
+    }
+
+    @Test
+    void theDeathOfANodeAndASnapshotMakeNoIdleMemberConnect() {
+        Parts mutation = new Parts() {
+            @Override
+            boolean newMonitorsKnowFingerprints() {
+                return false;
+            }
+        };
+        check(mutation, group -> {
+            int before = group.openedStreams();
+            Node node = group.simulation.nodes().getLast();
+            node.crash(true);
+            group.run(30_000);
+            node.restart();
+            group.run(60_000);
+            assertThat(group.openedStreams()).isEqualTo(before);
+        });
+    }
+
+    @Test
+    void anOutageOfAllNodesMakesNoIdleMemberConnect() {
+        check(firstPollAfter(Duration.ofSeconds(13)), group -> {
+            int before = group.openedStreams();
+            group.stopNodesFor(20_000);
+            group.run(30_000);
+            assertThat(group.openedStreams()).isEqualTo(before);
+            assertThat(group.idle).allMatch(Agent::hasValidLease);
+        });
+    }
+
+    @Test
+    void afterALongOutageThePollsEndWithTheFirstPing() {
+        Group group = new Group(Parts.PRODUCTION);
+        group.stopNodesFor(200_000);
+        group.run(10_000);
+        int before = group.openedStreams();
+        group.run(60_000);
+        assertThat(group.openedStreams()).isEqualTo(before);
+        assertThat(group.idle).allMatch(agent -> agent.hasValidLease() && !agent.calls.hasStream());
+    }
+
+    @Test
+    void pingsOverTcpResumeTheStreamOnlyIfUdpDoesNotComeBack() {
+        Group group = new Group(Parts.PRODUCTION);
+        group.idle.forEach(agent -> agent.host.pingPath = DatagramPath.TCP);
+        group.run(65_000);
+        assertThat(group.idle).noneMatch(agent -> agent.calls.hasStream());
+        group.run(20_000);
+        assertThat(group.idle).allMatch(agent -> agent.calls.hasStream());
+    }
+
+    @Test
+    void aRemovedMemberJoinsAgainSoonAfterItsNetworkIsBack() {
+        check(noticeOf(5), group -> group.assertRejoin(25_000, 8_000));
+    }
+
+    @Test
+    void afterALongPartitionItFindsOutByPolling() {
+        check(firstPollAfter(Duration.ofDays(1)), group -> group.assertRejoin(200_000, 45_000));
+    }
+
+    @Test
+    void anIdleMemberIsAvailableOnlyIfItCanConnect() {
+        Parts mutation = new Parts() {
+            @Override
+            boolean probesOfferWork() {
+                return false;
+            }
+        };
+        check(mutation, group -> {
+            group.idle.getLast().host.http = Host.Http.DROPPED;
+            assertThat(group.probe(group.idle.getFirst(), 150)).containsExactly(Availability.AVAILABLE);
+            assertThat(group.probe(group.idle.getLast(), 3_200)).singleElement().matches(Availability::isDisconnected);
+        });
+    }
+
+    @Test
+    void withOlderNodesEveryAgentHasAStream() {
+        Parts mutation = new Parts() {
+            @Override
+            StreamSuspension streamSuspension(SplittableRandom random) {
+                return new StreamSuspension(random) {
+                    @Override
+                    protected boolean matches(long fingerprint) {
+                        return super.matches(fingerprint) || (isSuspended() && fingerprint == OwnState.NEEDS_STREAM);
+                    }
+                };
+            }
+        };
+        check(mutation, group -> {
+            group.simulation.releases = Simulation.Releases.OLD_NODES;
+            group.stopNodesFor(1_000);
+            group.run(20_000);
+            assertThat(group.idle).allMatch(agent -> agent.calls.hasStream());
+        });
+    }
+
+    private static void check(Parts mutation, Consumer<Group> scenario) {
+        scenario.accept(new Group(Parts.PRODUCTION));
+        assertThatThrownBy(() -> scenario.accept(new Group(mutation)))
+                .isInstanceOfAny(AssertionError.class, Violation.class);
+    }
+
+    private static Parts noticeOf(int pings) {
+        return new Parts() {
+            @Override
+            int noticePings() {
+                return pings;
+            }
+        };
+    }
+
+    private static Parts firstPollAfter(Duration delay) {
+        return new Parts() {
+            @Override
+            StreamSuspension streamSuspension(SplittableRandom random) {
+                return new StreamSuspension(random) {
+                    @Override
+                    protected Duration delayAfterPing(long intervalNanos) {
+                        return delay;
+                    }
+                };
+            }
+        };
+    }
+
+    /** Twelve agents with the default policy, at rest. Some are of 0.3.0. */
+    private static final class Group {
+        private final Simulation simulation;
+        private final List<Agent> idle;
+
+        Group(Parts parts) {
+            List<Fault> faults = List.of(new Fault(Fault.Kind.IDLE_MEMBERS, 0, 0));
+            simulation = new Simulation(
+                    new Plan(1, 3, false, GroupPolicy.DEFAULT, Plan.Ending.NOTHING_HEALS, faults), parts, null);
+            simulation.hasApplications = true;
+            simulation.hasCommands = true;
+            simulation.start();
+            run(5_000);
+            for (int i = 0; i < 12; i++) {
+                simulation.addClient(100L * i, Faults.PAYMENTS, "m" + i);
+                run(300);
+            }
+            run(30_000);
+            idle = simulation.agents().stream()
+                    .filter(agent -> !agent.isReleased && !agent.knowsThatItLeads() && !agent.equals(nextInLine()))
+                    .toList();
+            assertThat(idle).hasSizeGreaterThan(5);
+            assertThat(simulation.agents()).allMatch(agent -> agent.calls.hasStream() != idle.contains(agent));
+        }
+
+        void run(long millis) {
+            simulation.conditions.observe();
+            simulation.world.runUntil(simulation.world.now() + millis * World.MILLI);
+        }
+
+        void propose(Command command) {
+            simulation.raft.propose(simulation.nodes().getFirst(), command);
+        }
+
+        Agent nextInLine() {
+            return (Agent) simulation.clientOf(
+                    simulation.conditions.state().standbys(Faults.PAYMENTS, 1).getFirst());
+        }
+
+        int openedStreams() {
+            return idle.stream().mapToInt(agent -> agent.calls.openedStreams).sum();
+        }
+
+        void stopNodesFor(long millis) {
+            simulation.nodes().forEach(Node::save);
+            simulation.nodes().forEach(node -> node.crash(false));
+            run(millis);
+            simulation.nodes().forEach(Node::restart);
+        }
+
+        List<Availability> probe(Agent agent, long millis) {
+            List<Availability> answers = new ArrayList<>();
+            Member member = simulation.conditions.memberOf(agent).orElseThrow();
+            simulation.nodes().getFirst().availability.prober(() -> {}).check(Faults.PAYMENTS, member, answers::add);
+            run(millis);
+            return answers;
+        }
+
+        void assertRejoin(long partitionMillis, long withinMillis) {
+            Agent agent = idle.getLast();
+            agent.host.heartbeatsAreCut = true;
+            agent.host.http = Host.Http.DROPPED;
+            run(partitionMillis);
+            assertThat(simulation.conditions.memberOf(agent)).isEmpty();
+            agent.host.heartbeatsAreCut = false;
+            agent.host.http = Host.Http.WORKS;
+            run(withinMillis);
+            assertThat(agent.state.now().state()).isEqualTo(MemberState.MEMBER);
+        }
+    }
+}
