@@ -91,10 +91,13 @@ class LeaseOfAnApplicationTest {
     @Test
     void theLeaseOfTheRunBeforeIsNotLentToThisOne() {
         TestSettings.of(board).isPod = true;
-        isEarly = true;
-        StatusBoardAccess.member(board, 17, 3, "a");
-        isEarly = false;
-        UUID instance = board.now().instance();
+        // under the agent's lock, because the lease's first request replaces the instance, and may arrive at any time
+        UUID instance = board.apply(agent -> {
+            isEarly = true;
+            StatusBoardAccess.member(board, 17, 3, "a");
+            isEarly = false;
+            return agent.now().instance();
+        });
         confirm(Duration.ofSeconds(60));
         await().until(() -> !board.now().instance().equals(instance));
         assertThat(lease.isValid()).isFalse();
