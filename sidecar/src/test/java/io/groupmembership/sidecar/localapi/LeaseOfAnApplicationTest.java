@@ -83,8 +83,10 @@ class LeaseOfAnApplicationTest {
         assertThat(lease.isValid())
                 .as("an agent that is gone takes nothing back")
                 .isTrue();
-        await().until(() -> !lease.isValid());
-        assertThat(board.now().leaseRemainingMillis()).isZero();
+        // the library may end it slightly sooner, because it allows for the time that the agent's answer took
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> board.apply(agent -> agent.leaseEnd().isEmpty()));
+        assertThat(lease.isValid()).isFalse();
         assertThat(lease.incarnation()).isEmpty();
     }
 
