@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -102,11 +101,21 @@ final class ClusterObserver {
                 .filter(Ownership::isOurs);
     }
 
-    /** The pods of the nodes, by name. */
+    /**
+     * The pods of the nodes, by name. They are read one by one, because a list can make the API server read all pods of
+     * the namespace from etcd, whatever its selector.
+     */
     Map<String, Pod> pods(ClusterNames names) {
-        return kubernetes.pods().inNamespace(names.namespace()).withLabels(names.selector()).list().getItems().stream()
-                .filter(pod -> isNode(names, pod))
-                .collect(Collectors.toMap(pod -> pod.getMetadata().getName(), Function.identity()));
+        var inNamespace = kubernetes.pods().inNamespace(names.namespace());
+        Map<String, Pod> pods = new TreeMap<>();
+        // somebody may have scaled the StatefulSet beyond the limit
+        for (int ordinal = 0; ordinal < Limits.NODES || pods.containsKey(names.nodeId(ordinal - 1)); ordinal++) {
+            Pod pod = inNamespace.withName(names.nodeId(ordinal)).get();
+            if (pod != null && isNode(names, pod)) {
+                pods.put(names.nodeId(ordinal), pod);
+            }
+        }
+        return pods;
     }
 
     /** Base URLs. */
@@ -160,11 +169,14 @@ final class ClusterObserver {
 
     /** By giving a claim the cluster's labels, its creator has asked for the size in the spec. */
     static boolean followsSpec(ClusterNames names, PersistentVolumeClaim claim) {
-        return Ownership.isOurs(claim)
-                || claim.getMetadata()
-                        .getLabels()
-                        .entrySet()
-                        .containsAll(names.selector().entrySet());
+        return Ownership.isOurs(claim) || hasLabels(names, claim);
+    }
+
+    private static boolean hasLabels(ClusterNames names, HasMetadata object) {
+        return object.getMetadata()
+                .getLabels()
+                .entrySet()
+                .containsAll(names.selector().entrySet());
     }
 
     /** @param pods read after the StatefulSet */
@@ -229,7 +241,7 @@ final class ClusterObserver {
 
     /** Excludes pods that have our labels but belong to somebody else. */
     private static boolean isNode(ClusterNames names, Pod pod) {
-        return pod.getMetadata().getName().matches(java.util.regex.Pattern.quote(names.name()) + "-[0-9]{1,2}")
+        return hasLabels(names, pod)
                 && pod.getMetadata().getOwnerReferences().stream()
                         .anyMatch(owner -> owner.getKind().equals("StatefulSet")
                                 && owner.getName().equals(names.statefulSet()));

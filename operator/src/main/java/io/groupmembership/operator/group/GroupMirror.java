@@ -134,7 +134,7 @@ public final class GroupMirror implements AutoCloseable {
         this.slices = new SliceWork.Queues(objects, leaders, members);
         this.policies =
                 scheduler.queue("policy", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), POLICIES), policyWork);
-        this.statuses = scheduler.queue("group", new WorkQueue<>(objects.groupWrites(), STATUSES), statusWork);
+        this.statuses = scheduler.queue("group", new WorkQueue<>(objects.statusWrites(), STATUSES), statusWork);
         this.leaderEvents =
                 scheduler.queue("leader-event", new WorkQueue<>(objects.eventWrites(), LEADERS), leaderWork);
         this.removals = scheduler.queue("removal", new WorkQueue<>(objects.eventWrites(), REMOVALS), removalWork);

@@ -49,6 +49,9 @@ public final class GroupObjects implements AutoCloseable {
     /** An extra limit for slices of leaders, because clients wait for them. */
     private static final int LEADERS_A_SECOND = 20;
 
+    /** An extra limit, so that statuses never delay a move of the lead. It keeps up with 25 replaced pods a second. */
+    private static final int STATUSES_A_SECOND = 50;
+
     private static final Comparator<GroupObject> OLDEST_FIRST =
             Comparator.comparing(GroupObject::createdAt).thenComparing(GroupObject::name);
 
@@ -73,6 +76,7 @@ public final class GroupObjects implements AutoCloseable {
     private final WriteWindow writes = new WriteWindow(WRITES_A_SECOND);
     private final WriteWindow sliceWrites = writes.part(WRITES_OF_A_KIND_A_SECOND);
     private final WriteWindow leaderWrites = new WriteWindow(LEADERS_A_SECOND);
+    private final WriteWindow statusWrites = new WriteWindow(STATUSES_A_SECOND);
     private final WriteWindow groupWrites = writes.part(WRITES_OF_A_KIND_A_SECOND);
     private final WriteWindow eventWrites = writes.part(EVENTS_A_SECOND);
     private final WriteWindow labelWrites = writes.part(LABELS_A_SECOND);
@@ -176,7 +180,7 @@ public final class GroupObjects implements AutoCloseable {
 
     /** Whether a pod of the group has a trial, is drained because of one, or hands over when it is unready. */
     boolean hasTrials(GroupKey group) {
-        return !trialPods.of(group).isEmpty();
+        return trialPods.has(group);
     }
 
     SlimInformer<NetworkPolicy, Blockage.Policy> networkPolicies() {
@@ -265,6 +269,10 @@ public final class GroupObjects implements AutoCloseable {
 
     WriteWindow groupWrites() {
         return groupWrites;
+    }
+
+    WriteWindow statusWrites() {
+        return statusWrites;
     }
 
     WriteWindow labelWrites() {

@@ -23,6 +23,10 @@ final class InverseIndex<V, K> {
         }
     }
 
+    synchronized boolean has(V value) {
+        return keys.containsKey(value);
+    }
+
     synchronized Set<K> of(V value) {
         return Set.copyOf(keys.getOrDefault(value, Set.of()));
     }

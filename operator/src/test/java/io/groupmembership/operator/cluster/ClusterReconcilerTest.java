@@ -210,7 +210,8 @@ class ClusterReconcilerTest {
 
         assertThat(readsOfOneReconcile())
                 .noneMatch(path -> path.contains("/poddisruptionbudgets/"))
-                .hasSizeLessThanOrEqualTo(16);
+                .noneMatch(path -> path.contains("/pods?"))
+                .hasSizeLessThanOrEqualTo(22);
     }
 
     @Test

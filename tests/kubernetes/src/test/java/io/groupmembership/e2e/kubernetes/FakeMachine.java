@@ -224,7 +224,8 @@ final class FakeMachine implements Started.Part {
                 .pollDelay(Duration.ZERO)
                 .dontCatchUncaughtExceptions()
                 .atMost(Namespace.PATIENCE)
-                .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException
+                        || (e instanceof KubernetesClientException refusal && refusal.getCode() >= 429))
                 .until(request, _ -> true);
     }
 

@@ -11,6 +11,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.Needs;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,8 @@ class ManyPodsSoak {
     /** When a watch first showed each view of each Group. */
     private final Map<String, NavigableMap<Long, Long>> shownNanos = new ConcurrentHashMap<>();
 
+    private final Map<String, String> shownPods = new ConcurrentHashMap<>();
+
     private record Change(String group, long view, long answeredNanos) {}
 
     private ClusterNodes nodes;
@@ -62,7 +65,9 @@ class ManyPodsSoak {
     private String template;
 
     @AfterAll
-    void close() {
+    void close() throws Exception {
+        // one request for all of them would time out
+        RollOutIT.each(PODS, Duration.ZERO, i -> machine.remove("pod-" + i));
         machine.end();
         operators.restore();
         namespace.close();
@@ -89,9 +94,7 @@ class ManyPodsSoak {
                 .client()
                 .resources(io.groupmembership.crds.Group.class)
                 .inNamespace(namespace.name())
-                .watch(new Writes<>(group -> shown(group.getMetadata().getName())
-                        .putIfAbsent(
-                                Objects.requireNonNullElse(group.getStatus().view(), 0L), System.nanoTime())))) {
+                .watch(new Writes<>(this::written))) {
             measure("all pods start", PODS, Duration.ZERO, this::start);
             measureSteadyState();
             operators.scale(0);
@@ -108,6 +111,12 @@ class ManyPodsSoak {
         namespace.await(
                 "no member was removed",
                 () -> Objects.equals(namespace.cluster("demo").getStatus().members(), PODS + GROUPS));
+    }
+
+    private void written(io.groupmembership.crds.Group group) {
+        String name = group.getMetadata().getName();
+        shown(name).putIfAbsent(Objects.requireNonNullElse(group.getStatus().view(), 0L), System.nanoTime());
+        shownPods.put(name, String.valueOf(group.getStatus().pods()));
     }
 
     private void measureSteadyState() throws Exception {
@@ -128,6 +137,7 @@ class ManyPodsSoak {
         Awaitility.await("the operator has nothing left to write")
                 .atMost(Namespace.PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions()
                 .until(() -> operator.metric("gm_mirror_waiting") == 0);
         long settled = System.nanoTime() - start;
         List<Double> lags = changes.stream()
@@ -150,6 +160,8 @@ class ManyPodsSoak {
                 operator.mostMemory() >> 20,
                 operator.memoryLimit() >> 20);
         assertThat(operator.restarts()).isEqualTo(restarts);
+        Awaitility.await("the Groups count all pods")
+                .untilAsserted(() -> assertThat(shownPods.values()).containsOnly(PODS / GROUPS + "/" + PODS / GROUPS));
     }
 
     /** From the node's answer until the Group has that view or a later one; empty if it has none yet. */
@@ -179,8 +191,15 @@ class ManyPodsSoak {
         Map<String, Object> joiner = Group.joiner("pod-" + number, ip + ":8080", "tcp");
         joiner.put("heartbeatAddress", nodes.address());
         joiner.put("metadata", metadata);
-        Answer answer = node.post(group.members(), joiner);
-        assertThat(answer.status()).as("%s", answer).isEqualTo(201);
+        Answer answer = Awaitility.await("the node answers")
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> node.post(group.members(), joiner, "Idempotency-Key", "join-" + number),
+                        one -> one.status() < 429);
+        assertThat(answer.status()).as("%s", answer).isBetween(200, 201);
         JsonNode joined = answer.json();
         changes.add(new Change(group.name(), joined.get("view").asLong(), System.nanoTime()));
         incarnations.put(number, joined.get("incarnation").asLong());
