@@ -44,7 +44,8 @@ import java.util.random.RandomGenerator;
  * </ol>
  *
  * <p>With few members, the loop sleeps until an ack comes or somebody is due. With many, acks are read once per tick and
- * don't wake it, which saves 4,000 wake-ups a second at 20,000 members. Each step is bounded, so that a burst in one
+ * don't wake it, which saves 4,000 wake-ups a second at 20,000 members. While all timers are routine, it skips ticks.
+ * Each step is bounded, so that a burst in one
  * delays the others only by milliseconds. A late ping never counts against its member.
  */
 public final class HeartbeatDetector implements FailureDetector {
@@ -374,15 +375,20 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     private void rest() throws IOException {
-        sleepsLong = timers.areFew();
         // connections are checked in each tick; a flood of datagrams must not wake the loop more often than that
-        boolean untilDue = sleepsLong && !heard && lines.open() == 0 && connections.open() + connections.waiting() == 0;
+        boolean hasNoConnections = lines.open() + connections.open() + connections.waiting() == 0;
+        boolean untilDue = timers.areFew() && !heard && hasNoConnections;
+        int skippedTicks = !timers.areFew() && timers.areRoutine() && hasNoConnections ? Timers.ROUTINE_TICKS - 1 : 0;
+        sleepsLong = timers.areFew() || skippedTicks > 0;
+        ticksSinceMessage += skippedTicks;
         int interest = untilDue ? SelectionKey.OP_READ : 0;
         if (acks.interestOps() != interest) {
             acks.interestOps(interest);
         }
-        long untilNanos = untilDue ? timers.nextNanos() : Timers.tickEndNanos(clock.getAsLong());
-        if (untilDue && beating) {
+        long untilNanos = untilDue
+                ? timers.nextNanos()
+                : Timers.tickEndNanos(clock.getAsLong()) + skippedTicks * Timers.TICK_NANOS;
+        if (sleepsLong && beating) {
             untilNanos = Math.min(untilNanos, nextBeatNanos);
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(untilNanos - clock.getAsLong()) + 1;

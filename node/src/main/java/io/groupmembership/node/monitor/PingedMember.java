@@ -6,12 +6,15 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.node.monitor.Timers.Timed;
 import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.lease.GrantedLease;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A member that this node monitors: its {@link MemberMonitor}, its address, and the connection to it. Used only on the
  * event loop.
  */
 abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, ConnectedMember {
+    private static final long MIN_ROUTINE_PART_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     final Heartbeats heartbeats;
     final ViewNumber group;
     final MemberAddress place;
@@ -19,6 +22,11 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         @Override
         long take(long nowNanos) {
             return heartbeats.turn(PingedMember.this, nowNanos);
+        }
+
+        @Override
+        boolean isRoutine() {
+            return everHeard() && missed() == 0 && !isRevoked() && partNanos() >= MIN_ROUTINE_PART_NANOS;
         }
 
         @Override

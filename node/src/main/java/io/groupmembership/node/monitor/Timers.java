@@ -18,6 +18,12 @@ final class Timers {
     /** Most ticks have a timer if there are more. */
     private static final int FEW = 64;
 
+    /** A wake-up costs as much as several heartbeats, so routine timers are collected for this many ticks: 34 ms. */
+    static final int ROUTINE_TICKS = 4;
+
+    /** The acks of more routine timers might not fit into the socket's buffer while the loop sleeps. */
+    private static final int MAX_ROUTINE = 8_192;
+
     private static final Comparator<Timed> BY_DEADLINE =
             Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence);
 
@@ -25,6 +31,7 @@ final class Timers {
     private final NavigableSet<Timed> working = new TreeSet<>(BY_DEADLINE);
     private final NavigableSet<Timed> others = new TreeSet<>(BY_DEADLINE);
     private long lastSequence;
+    private int routine;
 
     static long tickEndNanos(long nowNanos) {
         return nowNanos - Math.floorMod(nowNanos, TICK_NANOS) + TICK_NANOS;
@@ -32,7 +39,16 @@ final class Timers {
 
     /** Whether there are so few timers that the loop can sleep until the next one. */
     boolean areFew() {
-        return urgent.size() + working.size() + others.size() <= FEW;
+        return size() <= FEW;
+    }
+
+    /** Whether the loop may sleep for {@value #ROUTINE_TICKS} ticks. */
+    boolean areRoutine() {
+        return routine == size() && routine <= MAX_ROUTINE;
+    }
+
+    private int size() {
+        return urgent.size() + working.size() + others.size();
     }
 
     /** When the next timer is due, in nanoseconds of the clock; {@link Timed#NEVER} if there is none. */
@@ -53,14 +69,21 @@ final class Timers {
         cancel(timed);
         timed.deadlineNanos = deadlineNanos;
         timed.sequence = ++lastSequence;
+        timed.countsAsRoutine = timed.isRoutine();
+        routine += timed.countsAsRoutine ? 1 : 0;
         queueOf(timed).add(timed);
     }
 
     void cancel(Timed timed) {
         if (timed.deadlineNanos != Timed.NEVER) {
             queueOf(timed).remove(timed);
-            timed.deadlineNanos = Timed.NEVER;
+            removed(timed);
         }
+    }
+
+    private void removed(Timed timed) {
+        timed.deadlineNanos = Timed.NEVER;
+        routine -= timed.countsAsRoutine ? 1 : 0;
     }
 
     /**
@@ -78,7 +101,7 @@ final class Timers {
     }
 
     private void run(Timed timed, long nowNanos) {
-        timed.deadlineNanos = Timed.NEVER;
+        removed(timed);
         // reschedule even after an exception: an object without a timer would never run again
         long nextNanos = nowNanos + TICK_NANOS;
         try {
@@ -99,6 +122,12 @@ final class Timers {
         long deadlineNanos = NEVER;
 
         long sequence;
+        private boolean countsAsRoutine;
+
+        /** Whether its next turn, and any answer until then, can wait for {@value #ROUTINE_TICKS} ticks. */
+        boolean isRoutine() {
+            return false;
+        }
 
         /** Always the same for one object. */
         boolean isUrgent() {

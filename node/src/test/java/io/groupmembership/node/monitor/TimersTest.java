@@ -85,6 +85,33 @@ class TimersTest {
     }
 
     @Test
+    void theLoopMaySkipTicksOnlyWhileAllTimersAreRoutine() {
+        timers.set(
+                new Timed() {
+                    @Override
+                    boolean isRoutine() {
+                        return !ran.contains("missed");
+                    }
+
+                    @Override
+                    long take(long nowNanos) {
+                        ran.add("missed");
+                        return nowNanos + SECOND;
+                    }
+                },
+                2 * SECOND);
+        timers.cancel(once("cancelled", SECOND));
+        assertThat(timers.areRoutine()).isTrue();
+
+        once("probe", SECOND);
+        assertThat(timers.areRoutine()).isFalse();
+        timers.takeTurns(2, SECOND);
+        assertThat(timers.areRoutine()).isTrue();
+        timers.takeTurns(2, 2 * SECOND);
+        assertThat(timers.areRoutine()).isFalse();
+    }
+
+    @Test
     void aTimerCanBeMovedOrCancelled() {
         timers.set(once("moved", SECOND), 2 * SECOND);
         Timed cancelled = once("cancelled", SECOND);

@@ -158,7 +158,7 @@ public class MemberMonitor {
         return rounds.missed();
     }
 
-    boolean everHeard() {
+    protected final boolean everHeard() {
         return heard;
     }
 
