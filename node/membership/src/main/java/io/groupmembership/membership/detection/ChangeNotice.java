@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
  *
  * <p>The rule: the ping is repeated after 50 ms, and then after twice the time, up to 4 s. That ends with an ack,
  * with the next change, or after a second, because the pings of the rounds say the same. But a member that is removed for
- * its silence gets no more rounds. So a silent member's pings go on for two minutes, and it joins again as soon as its
+ * its silence gets no more rounds. So a silent member's pings go on for all of two minutes, and it joins again as soon as its
  * network is back. An unanswered extra ping never counts against the member.
  */
 public final class ChangeNotice {

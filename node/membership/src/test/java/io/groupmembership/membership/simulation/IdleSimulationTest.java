@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
+import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
@@ -43,6 +44,21 @@ class IdleSimulationTest {
             group.run(15_000);
             assertThat(group.idle).noneMatch(agent -> agent.calls.hasStream());
         });
+    }
+
+    @Test
+    void onlyAMemberThatMayGetWorkConnectsAheadOfTheIdleOnes() {
+        Group group = new Group(Parts.PRODUCTION);
+        Agent drained = group.idle.getFirst();
+        Agent offered = group.idle.getLast();
+        drained.host.http = Host.Http.DROPPED;
+        offered.host.http = Host.Http.DROPPED;
+        group.propose(drained.calls.amend(drained.heartbeat.incarnation(), new Command.Amendment.Drained(true)));
+
+        assertThat(group.probe(offered, 500)).isEmpty();
+        assertThat(drained.state.life().isSuspended()).isFalse();
+        assertThat(drained.state.life().hint()).contains(HelloHint.IDLE);
+        assertThat(offered.state.life().hint()).isEmpty();
     }
 
     @Test

@@ -273,9 +273,8 @@ public class AgentState {
         }
     }
 
-    /** Notes the fingerprint in a ping.  */
+    /** Notes the fingerprint in a ping. */
     public void pinged(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
-
         life.following()
                 .filter(_ -> ofIncarnation == incarnation)
                 .ifPresent(following -> following.pinged(fingerprint, intervalNanos, path));

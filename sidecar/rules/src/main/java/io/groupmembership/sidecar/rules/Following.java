@@ -54,6 +54,8 @@ public final class Following implements Life.Stage {
     private boolean isCurrent;
     private long connectedUntilNanos;
     private long connectingUntilNanos;
+    /** Whether the change that the agent is about to learn leaves its member without work. */
+    private boolean staysIdle;
 
     /** Of the last event. */
     private Subject subject = Subject.UNKNOWN;
@@ -76,7 +78,7 @@ public final class Following implements Life.Stage {
     }
 
     Following resumed() {
-        needStream();
+        needStream(expectsNoWork());
         doubts = 0;
         return this;
     }
@@ -127,6 +129,11 @@ public final class Following implements Life.Stage {
         return suspension.isSuspended() || (suspension.isIdle() && !lag.isBehind());
     }
 
+    /** Whether the agent's connections may wait behind those of members with work. */
+    boolean expectsNoWork() {
+        return staysIdle || isIdle();
+    }
+
     boolean isSuspended() {
         return suspension.isSuspended();
     }
@@ -160,7 +167,8 @@ public final class Following implements Life.Stage {
     }
 
     /** Resumes a suspended stream at once, or keeps an open one for a while. */
-    void needStream() {
+    void needStream(boolean remainsIdle) {
+        staysIdle = remainsIdle;
         if (suspension.isSuspended()) {
             connectedUntilNanos = agent.agenda.now();
             connectingUntilNanos = agent.agenda.after(RESUME_TIME);
@@ -175,7 +183,9 @@ public final class Following implements Life.Stage {
     void pinged(long fingerprint, long intervalNanos, DatagramPath path) {
         boolean udpWorks = suspension.udpWorksAfter(path, intervalNanos, agent.agenda.now());
         if (!udpWorks || !suspension.matches(fingerprint) || agent.shards().wasAsked()) {
-            needStream();
+            needStream(expectsNoWork()
+                    && fingerprint != OwnState.NEEDS_STREAM
+                    && !agent.shards().wasAsked());
             return;
         }
         if (!agent.life().isIn(this) || agent.life().isStopping()) {
@@ -248,6 +258,7 @@ public final class Following implements Life.Stage {
             case PresenceDecision.Known _ -> reached(event.shards());
             case PresenceDecision.Gone gone -> {
                 Optional.ofNullable(event.lead()).ifPresent(agent::wasListed);
+                staysIdle = suspension.isIdle();
                 agent.life().gone(gone.view(), gone.reason());
             }
             case PresenceDecision.Gap _ -> fullViewNeeded = true;
@@ -259,6 +270,7 @@ public final class Following implements Life.Stage {
     private void reached(@Nullable ShardList shards) {
         doubts = 0;
         isCurrent = true;
+        staysIdle = false;
         subject = shards == null ? Subject.WHOLE_GROUP : Subject.OWN_STATE;
         lag.reached(knownView, shards == null ? 0 : shards.position());
         streamWorks();

@@ -257,7 +257,7 @@ public final class Life {
 
     /** The member may get work, so it needs its stream. */
     public void expectWork() {
-        following.ifPresent(Following::needStream);
+        following.ifPresent(one -> one.needStream(false));
     }
 
     /** The lease is back after an outage, so the nodes answer again. */
@@ -277,7 +277,7 @@ public final class Life {
 
     /** Without a membership, the last one counts. */
     boolean isIdle() {
-        return following.map(Following::isIdle).orElse(wasIdle);
+        return following.map(Following::expectsNoWork).orElse(wasIdle);
     }
 
     /** Part of {@link AgentState#at}. */

@@ -186,7 +186,7 @@ class OverloadSoak {
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED_AGENTS, 10000, 300, 90", "CURRENT, 10000, 300, 90", "CURRENT, 100000, 1000, 600"})
+    @CsvSource({"RELEASED_AGENTS, 10000, 300, 300", "CURRENT, 10000, 300, 300", "CURRENT, 100000, 1000, 600"})
     void idleMembers(Versions versions, int members, int millicores, int seconds) throws Throwable {
         try (OverloadRig rig = start(versions, launch(versions), members, millicores)) {
             print("after the joins: %s", rig.crowd.counts());
@@ -203,7 +203,8 @@ class OverloadSoak {
     @Test
     void etcdAtRest() throws Exception {
         try (EtcdRig rig = new EtcdRig(directory, System.getProperty("gm.peers"))) {
-            join("etcd", rig.crowd, 10_000, rig.pids());
+            // two cores are full at about 4,500 sessions
+            join("etcd", rig.crowd, Integer.getInteger("gm.sessions", 2_500), rig.pids());
             measureRest(rig.pids(), 90);
             print("then: %s", rig.crowd.counts());
         }
