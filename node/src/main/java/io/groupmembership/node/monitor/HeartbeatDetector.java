@@ -380,7 +380,7 @@ public final class HeartbeatDetector implements FailureDetector {
         boolean untilDue = timers.areFew() && !heard && hasNoConnections;
         int skippedTicks = !timers.areFew() && timers.areRoutine() && hasNoConnections ? Timers.ROUTINE_TICKS - 1 : 0;
         sleepsLong = timers.areFew() || skippedTicks > 0;
-        ticksSinceMessage += skippedTicks;
+
         int interest = untilDue ? SelectionKey.OP_READ : 0;
         if (acks.interestOps() != interest) {
             acks.interestOps(interest);
@@ -393,6 +393,9 @@ public final class HeartbeatDetector implements FailureDetector {
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(untilNanos - clock.getAsLong()) + 1;
         selector.select(onReady, Math.clamp(millis, 1, IDLE_MILLIS));
+        if (skippedTicks > 0 && clock.getAsLong() - untilNanos >= 0) {
+            ticksSinceMessage += skippedTicks;
+        }
     }
 
     /** Returns whether there may be more. No member counts as silent until all of them are read. */

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * share. An operator has one instance.
  */
 public final class GroupObjects implements AutoCloseable {
-    /** The limit for writes to the objects of all groups of all clusters. */
+    /** The limit for writes to the objects of all groups, except for statuses and the slices of leaders. */
     private static final int WRITES_A_SECOND = 20;
 
     /** Lower limits for slices and for groups, so that neither kind can hold up the other. */

@@ -59,6 +59,12 @@ class IdleSimulationTest {
         assertThat(drained.state.life().isSuspended()).isFalse();
         assertThat(drained.state.life().hint()).contains(HelloHint.IDLE);
         assertThat(offered.state.life().hint()).isEmpty();
+
+        drained.host.http = group.nextInLine().host.http;
+        assertThat(group.probe(drained, 150))
+                .as("an offer replaces the waiting attempt")
+                .hasSize(1);
+        assertThat(drained.wasToldDrained).isTrue();
     }
 
     @Test

@@ -168,6 +168,12 @@ public final class Following implements Life.Stage {
 
     /** Resumes a suspended stream at once, or keeps an open one for a while. */
     void needStream(boolean remainsIdle) {
+        if (staysIdle && !remainsIdle && !isCurrent() && agent.life().isIn(this)) {
+            // the present attempt may be waiting behind other idle members
+            agent.life().lane().cancel();
+            hurry();
+            agent.agenda.changed();
+        }
         staysIdle = remainsIdle;
         if (suspension.isSuspended()) {
             connectedUntilNanos = agent.agenda.now();
@@ -240,11 +246,12 @@ public final class Following implements Life.Stage {
         if (suspension.isSuspended() && agent.life().lane().isCancelled()) {
             return false;
         }
-        if (event.leftReason() == null) {
+        PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
+        if (!(decision instanceof PresenceDecision.Gone)) {
             suspension.received(
                     event.lead() == null ? OwnState.NEEDS_STREAM : event.lead().fingerprint(), agent.agenda.now());
         }
-        PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
+
         switch (decision) {
             case PresenceDecision.Present present -> {
                 knownView = present.view();
