@@ -209,7 +209,7 @@ class RollOutIT {
                 mostEndpoints.get(),
                 operator.memory() >> 20);
         assertThat(groupWrites.lost() || sliceWrites.lost()).isFalse();
-        // 1 a second, and 20 of all kinds; and a little, because some reach the API server later than others
+        // 1 a second, and 16 slices; and a little, because some reach the API server later than others
         assertThat(mostOfGroup).isBetween(1, 12);
         assertThat(sliceWrites.count()).isPositive();
         assertThat(most).isLessThanOrEqualTo(220);

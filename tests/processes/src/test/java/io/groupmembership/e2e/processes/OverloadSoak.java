@@ -186,18 +186,31 @@ class OverloadSoak {
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED_AGENTS, 10000, 300, 300", "CURRENT, 10000, 300, 300", "CURRENT, 100000, 1000, 600"})
-    void idleMembers(Versions versions, int members, int millicores, int seconds) throws Throwable {
-        try (OverloadRig rig = start(versions, launch(versions), members, millicores)) {
-            print("after the joins: %s", rig.crowd.counts());
-            measureRest(rig.pids(), seconds);
-            print(
-                    "then: %s, %s",
-                    rig.crowd.counts(), rig.metrics("gm_(members|watchers) .*|jvm_memory_used_bytes.area=.heap.*"));
+    @CsvSource({"RELEASED_AGENTS, 10000", "CURRENT, 10000", "CURRENT, 100000"})
+    void idleMembers(Versions versions, int members) throws Throwable {
+        try (OverloadRig rig = rig(versions, launch(versions), members)) {
+            join(versions.name(), rig.crowd, 10_000, rig.pids());
+            hold(rig, 300);
+            if (members == 10_000) {
+                rig.limit(300);
+            } else {
+                for (int joined = 10_000; joined < members; joined += 10_000) {
+                    join(versions.name(), rig.crowd, 10_000, rig.pids());
+                }
+                hold(rig, 600);
+            }
             measureFault(rig, "a pause of 15 s", () -> pause(rig.pids()));
             measureFault(rig, "a node's death", () -> rig.kill(2));
             assertRecovers(versions, rig);
         }
+    }
+
+    private static void hold(OverloadRig rig, int seconds) throws Exception {
+        print("after the joins: %s", rig.crowd.counts());
+        measureRest(rig.pids(), seconds);
+        print(
+                "then: %s, %s",
+                rig.crowd.counts(), rig.metrics("gm_(members|watchers) .*|jvm_memory_used_bytes.area=.heap.*"));
     }
 
     @Test
@@ -270,9 +283,13 @@ class OverloadSoak {
                 pod.java(), pod.nodeJar(), pod.jvmArguments(), Optional.of(cache), pod.extraJvmArguments());
     }
 
-    private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
-        OverloadRig rig = new OverloadRig(
+    private OverloadRig rig(Versions versions, NodeLaunch launch, int members) throws Exception {
+        return new OverloadRig(
                 directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"), members);
+    }
+
+    private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
+        OverloadRig rig = rig(versions, launch, members);
         join(versions.name(), rig.crowd, members, rig.pids());
         rig.handOver();
         Thread.sleep(SETTLING);
@@ -281,10 +298,10 @@ class OverloadSoak {
     }
 
     private static void join(String name, CrowdProcess crowd, int members, List<Long> nodes) throws IOException {
-        crowd.join(1);
+        int first = crowd.join(1).joins();
         Instant begun = Instant.now();
         Duration cpu = CpuTime.of(nodes);
-        assertThat(crowd.join(members - 1).joins()).isEqualTo(members);
+        assertThat(crowd.join(members - 1).joins()).isEqualTo(first + members - 1);
         print(
                 "%s, no quota: %d join in %.1f s, and each costs the nodes %.1f ms",
                 name, members, secondsSince(begun), CpuTime.of(nodes).minus(cpu).toMillis() / (double) members);
