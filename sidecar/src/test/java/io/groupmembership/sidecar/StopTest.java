@@ -75,7 +75,7 @@ class StopTest extends AgentProcesses {
     @Test
     void onlyTheFirstProcessGetsTheChosenSignalAndTheOthersAfterIt() throws Exception {
         leader(
-                "(trap 'echo second; exit' USR1; " + IDLE + ") & trap 'sleep 0.3; echo first; exit' USR1; wait",
+                "trap 'sleep 0.3; echo first; exit' USR1; (trap 'echo second; exit' USR1; " + IDLE + ") & wait",
                 "--stop-signal=sigusr1",
                 "--stop-target=first");
 

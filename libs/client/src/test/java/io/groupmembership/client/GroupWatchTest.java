@@ -37,16 +37,18 @@ class GroupWatchTest {
     @Test
     void aListenerThatThrowsOrInterruptsStopsNothing() throws Exception {
         List<Long> views = new CopyOnWriteArrayList<>();
-        try (ScriptedServer node = ScriptedServer.of(streaming(""));
+        AtomicBoolean hasSentHeaders = new AtomicBoolean();
+        try (ScriptedServer node = ScriptedServer.of(exchange -> {
+                    streaming("").handle(exchange);
+                    hasSentHeaders.set(true);
+                });
                 GroupWatch watch = watch(node.url())) {
             watch.onChange(_ -> {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("expected by the test");
             });
             watch.onChange(view -> views.add(view.view()));
-            await().atMost(LIMIT)
-                    .until(() -> !node.requests().isEmpty()
-                            && node.requests().getFirst().getResponseCode() == 200);
+            await().atMost(LIMIT).untilTrue(hasSentHeaders);
 
             for (String event : List.of(FIRST, SECOND)) {
                 int before = views.size();

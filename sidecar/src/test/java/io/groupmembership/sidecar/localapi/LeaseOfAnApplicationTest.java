@@ -28,6 +28,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
@@ -45,7 +46,9 @@ class LeaseOfAnApplicationTest {
     private Lease lease;
 
     @BeforeEach
-    void open() throws IOException {
+    void open(TestInfo test) throws IOException {
+        // This must precede the lease's request, because only the agent of a pod reads the start time in it.
+        TestSettings.of(board).isPod = test.getDisplayName().startsWith("inAPod");
         node = new FakeNode();
         api = new LocalApi(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -91,8 +94,7 @@ class LeaseOfAnApplicationTest {
     }
 
     @Test
-    void theLeaseOfTheRunBeforeIsNotLentToThisOne() {
-        TestSettings.of(board).isPod = true;
+    void inAPodTheLeaseOfTheRunBeforeIsNotLentToThisOne() {
         // under the agent's lock, because the lease's first request replaces the instance, and may arrive at any time
         UUID instance = board.apply(agent -> {
             isEarly = true;
@@ -148,6 +150,8 @@ class LeaseOfAnApplicationTest {
         confirm(Duration.ofMinutes(1));
         await().until(lease::isValid);
         lease.close();
+        // The new lease must never hear of that minute, which may be longer than the term.
+        confirm(term);
         lease = Lease.of(agent(), new Lease.Listener() {
             @Override
             public void gained(long token) {
@@ -161,6 +165,8 @@ class LeaseOfAnApplicationTest {
             }
         });
         lead(term);
+        // The lease shows the lead just before it calls the listener.
+        await().until(() -> !calls.isEmpty());
     }
 
     private void lead(Duration term) {

@@ -271,7 +271,7 @@ class LeadIT {
         a.amend(Map.of("drained", true));
 
         assertThat(b.nextGain().token()).isEqualTo(b.agent.incarnation());
-        assertThat(b.agent.output()).contains("the event stream is behind the heartbeats");
+        await().atMost(LIMIT).until(b.agent::output, out -> out.contains("the event stream is behind the heartbeats"));
     }
 
     @Test

@@ -135,6 +135,9 @@ class LibrariesIT {
 
             assertThat(watch.leader())
                     .hasValueSatisfying(leader -> assertThat(leader.memberId()).isEqualTo("a"));
+            // The watch shows a view just before it calls its listeners.
+            long last = watch.view().orElseThrow().view();
+            await("the listener is told").until(() -> views.contains(last));
             assertThat(views).isSorted().doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(3);
         }
     }
