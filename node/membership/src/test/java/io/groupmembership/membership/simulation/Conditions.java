@@ -80,6 +80,18 @@ final class Conditions {
         }
     }
 
+    /** Whether a node has died while it held a second seat of this member, in place of a node that was down. */
+    boolean hasLostDoubleSeat(Member member) {
+        return liveNodes < member.seats().size()
+                && state().nodes().stream()
+                        .filter(holder -> member.seats().stream()
+                                        .filter(seat -> seat.slot() == holder.slot())
+                                        .count()
+                                > 1)
+                        .anyMatch(holder -> simulation.nodes().stream()
+                                .anyMatch(node -> !node.alive && node.nodeId.equals(holder.nodeId())));
+    }
+
     boolean hasMajority() {
         return 2 * simulation.nodes().stream().filter(node -> node.alive).count()
                 > simulation.nodes().size();

@@ -82,6 +82,7 @@ final class Harm {
                         .memberOf(agent)
                         .filter(member ->
                                 member.revocation() == null && hasHadHeartbeats(agent, member, horizonNanos()))
+                        .filter(member -> !conditions.hasLostDoubleSeat(member))
                         .isPresent()) {
             throw new Violation(
                     "needless stop: the work of " + agent.name() + " ends, although its heartbeats get through");

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idle members do without a stream, and miss nothing. A scenario with a mutation must fail with it. */
 class IdleSimulationTest {
@@ -28,6 +30,20 @@ class IdleSimulationTest {
     void nothingBreaks() throws InterruptedException {
         assertThat(Seeds.assertNothingBreaks("idle", Plan::ofIdle, 0, QUICK_SEEDS))
                 .isGreaterThan(2L * QUICK_SEEDS);
+    }
+
+    /** In these, an idle member is evicted from a group that outlasts outages, and stops answering before its removal. */
+    @ParameterizedTest
+    @ValueSource(longs = {1147, 1273, 1652})
+    void aMemberJoinsAgainAfterItsLateGoodbye(long seed) {
+        assertThat(Simulation.run(Plan.ofIdle(seed), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
+    void theChecksAllowAStopIfANodeDiesWithTwoSeatsOfTheLeader() {
+        assertThat(Simulation.run(Plan.ofIdle(1653), Parts.PRODUCTION).violation())
+                .isEmpty();
     }
 
     @Test

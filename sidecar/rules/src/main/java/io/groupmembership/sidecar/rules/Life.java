@@ -227,6 +227,8 @@ public final class Life {
     /** A late goodbye ends the lease that the nodes have granted. */
     void stopAnswering() {
         links.end();
+        // no ping can announce the removal any more
+        following.ifPresent(one -> one.needStream(one.expectsNoWork()));
     }
 
     void succeededBy(long successor) {
