@@ -36,7 +36,7 @@ public final class ScriptedCrowd {
     private static final int GROUP_SIZE = 100;
     private static final int CALLERS = 32;
 
-    /** Further agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't. */
+    /** In a larger crowd, agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't. */
     private static final int MAX_AWAKE = 10_000;
 
     /** As in the sidecar. */
@@ -103,7 +103,9 @@ public final class ScriptedCrowd {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
         BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
         members.add(agent);
-        if (members.size() > MAX_AWAKE) {
+        if (members.size() == MAX_AWAKE + 1) {
+            members.forEach(BenchAgent::sleepWhileIdle);
+        } else if (members.size() > MAX_AWAKE) {
             agent.sleepWhileIdle();
         }
         var _ = threads.submit(() -> {

@@ -30,6 +30,8 @@ record CrowdProcess(Process process) {
                                 "-Xms" + megabytes + "m",
                                 "-Xmx" + (megabytes + 2_048) + "m",
                                 "-Xmn512m",
+                                "-XX:+AlwaysPreTouch",
+                                "-XX:+UseTransparentHugePages",
                                 // the nodes choose this one anyway, and a second key for each attempt would overload
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",

@@ -6,29 +6,31 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.Needs;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A short case of {@link OverloadSoak}, without a claim about speed. */
 @ExtendWith(Started.class)
 @Needs("root")
+@Isolated("the nodes' quotas and the crowd leave no processor time to other classes")
 class OverloadIT {
+    private static final int BATCH = 100;
+
     @Test
     void leadersWorkAndHandOverWhileMoreAgentsArriveThanTheNodesCanTake(@TempDir Path directory) throws Exception {
-        // small, and without the second compiler, because other classes run beside it
+        // the second compiler would use up most of the quota
         NodeLaunch launch = DefaultPod.launch().with("-XX:TieredStopAtLevel=1");
         try (OverloadRig rig = new OverloadRig(directory, launch, Home.PATH, 1_000)) {
             rig.crowd.join(10);
             await().atMost(OverloadRig.PATIENCE).until(() -> !rig.handshakesWait());
             rig.limit(300);
             try (KubeletProbes probes = rig.probe()) {
-                do {
-                    assertThat(rig.crowd.add(60, 1).joins())
-                            .as("joins before any had to wait")
-                            .isLessThan(1_000);
-                } while (!rig.handshakesWait());
+                addUntilHandshakesWait(rig);
                 rig.handOver();
 
                 await("all newcomers are in")
@@ -39,6 +41,20 @@ class OverloadIT {
                 assertThat(rig.bystanders.stopped()).isZero();
                 assertThat(probes.notLive).hasValue(0);
             }
+        }
+    }
+
+    /** Each batch waits for the one before it, so that a slow machine does not pile up thousands of newcomers. */
+    private static void addUntilHandshakesWait(OverloadRig rig) throws IOException, InterruptedException {
+        Instant deadline = Instant.now().plus(OverloadRig.PATIENCE);
+        while (!rig.handshakesWait()) {
+            assertThat(Instant.now())
+                    .as("the time when no handshake had waited yet")
+                    .isBefore(deadline);
+            if (rig.crowd.counts().absent() < BATCH) {
+                rig.crowd.add(BATCH, 1);
+            }
+            Thread.sleep(50);
         }
     }
 }

@@ -189,15 +189,12 @@ class OverloadSoak {
     @CsvSource({"RELEASED_AGENTS, 10000", "CURRENT, 10000", "CURRENT, 100000"})
     void idleMembers(Versions versions, int members) throws Throwable {
         try (OverloadRig rig = rig(versions, launch(versions), members)) {
-            join(versions.name(), rig.crowd, 10_000, rig.pids());
-            hold(rig, 300);
+            for (int joined = 0; joined < members; joined += 10_000) {
+                join(versions.name(), rig.crowd, 10_000, rig.pids());
+            }
+            hold(rig, members == 10_000 ? 300 : 600);
             if (members == 10_000) {
                 rig.limit(300);
-            } else {
-                for (int joined = 10_000; joined < members; joined += 10_000) {
-                    join(versions.name(), rig.crowd, 10_000, rig.pids());
-                }
-                hold(rig, 600);
             }
             measureFault(rig, "a pause of 15 s", () -> pause(rig.pids()));
             measureFault(rig, "a node's death", () -> rig.kill(2));
