@@ -106,7 +106,7 @@ public final class MonitorAssignments implements StateListener {
     @Override
     public void gone(GroupKey group, Member member) {
         if (member.seatsAt(slot) > 0) {
-            detector.changed(member.incarnation(), OwnState.NEEDS_STREAM);
+            detector.changed(member.incarnation(), OwnState.REMOVED);
             detector.forget(member.incarnation());
         }
     }

@@ -46,6 +46,9 @@ public record OwnState(
     /** The {@link #fingerprint} of a member whose agent must keep its stream. Older nodes send this to all members. */
     public static final long NEEDS_STREAM = 0;
 
+    /** The {@link #fingerprint} of an idle member after its removal. It is even, so it matches no state. */
+    public static final long REMOVED = 2;
+
     /** For a member that is not known to be idle. */
     public OwnState(
             long view,

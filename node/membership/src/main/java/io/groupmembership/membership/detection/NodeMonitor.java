@@ -200,6 +200,10 @@ public class NodeMonitor {
 
     private void changed(MemberMonitor watch, long fingerprint, long nowNanos) {
         long before = watch.fingerprint();
+        if (before == OwnState.NEEDS_STREAM && fingerprint == OwnState.REMOVED) {
+            // the notice that it needs its stream may still be unanswered, and must go on
+            return;
+        }
         watch.setFingerprint(fingerprint);
         if (before != fingerprint && before != OwnState.NEEDS_STREAM) {
             actions.announce(watch, new ChangeNotice(watch, nodeLease, nowNanos));

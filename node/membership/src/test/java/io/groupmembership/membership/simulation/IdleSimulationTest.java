@@ -84,6 +84,49 @@ class IdleSimulationTest {
     }
 
     @Test
+    void aRemovedIdleMemberDoesNotConnectAheadOfTheIdleOnes() {
+        Group group = new Group(Parts.PRODUCTION);
+        Agent removed = group.idle.getLast();
+        removed.host.heartbeatsAreCut = true;
+        removed.host.http = Host.Http.DROPPED;
+        group.run(25_000);
+
+        removed.host.heartbeatsAreCut = false;
+        group.run(5_000);
+
+        assertThat(removed.state.life().isSuspended()).isFalse();
+        assertThat(removed.state.life().hint()).contains(HelloHint.IDLE);
+    }
+
+    @Test
+    void aRemovalDoesNotEndTheNoticeToAMemberThatWasNextInLine() {
+        Group group = new Group(Parts.PRODUCTION);
+        group.idle.forEach(agent -> agent.host.heartbeatsAreCut = true);
+        group.run(9_500);
+        while (!group.idle.contains(group.nextInLine())) {
+            group.nextInLine().leave();
+            group.run(100);
+        }
+
+        group.assertRejoin(group.nextInLine(), 12_000, 8_000);
+    }
+
+    @Test
+    void anOfferEndsTheBackoffOfAnIdleMemberWhoseStreamBroke() {
+        Group group = new Group(Parts.PRODUCTION);
+        Agent offered = group.idle.getLast();
+        offered.host.pingPath = DatagramPath.TCP;
+        group.run(85_000);
+        offered.host.http = Host.Http.REFUSED;
+        offered.calls.breakStream();
+        group.run(20_000);
+
+        offered.host.http = Host.Http.WORKS;
+
+        assertThat(group.probe(offered, 150)).containsExactly(Availability.AVAILABLE);
+    }
+
+    @Test
     void aMemberThatBecomesNextInLineConnects() {
         Parts mutation = new Parts() {
             @Override
@@ -153,12 +196,12 @@ class IdleSimulationTest {
 
     @Test
     void aRemovedMemberJoinsAgainSoonAfterItsNetworkIsBack() {
-        check(noticeOf(5), group -> group.assertRejoin(25_000, 8_000));
+        check(noticeOf(5), group -> group.assertRejoin(group.idle.getLast(), 25_000, 8_000));
     }
 
     @Test
     void afterALongPartitionItFindsOutByPolling() {
-        check(firstPollAfter(Duration.ofDays(1)), group -> group.assertRejoin(200_000, 45_000));
+        check(firstPollAfter(Duration.ofDays(1)), group -> group.assertRejoin(group.idle.getLast(), 200_000, 45_000));
     }
 
     @Test
@@ -284,8 +327,7 @@ class IdleSimulationTest {
             return answers;
         }
 
-        void assertRejoin(long partitionMillis, long withinMillis) {
-            Agent agent = idle.getLast();
+        void assertRejoin(Agent agent, long partitionMillis, long withinMillis) {
             agent.host.heartbeatsAreCut = true;
             agent.host.http = Host.Http.DROPPED;
             run(partitionMillis);

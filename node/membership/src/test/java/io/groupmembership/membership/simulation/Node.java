@@ -399,7 +399,7 @@ final class Node extends Actor implements EventSink {
     @Override
     public void gone(GroupKey group, Member member) {
         concern(incarnation -> incarnation == member.incarnation());
-        heartbeats.monitor.changed(member.incarnation(), OwnState.NEEDS_STREAM, clockNow());
+        heartbeats.monitor.changed(member.incarnation(), OwnState.REMOVED, clockNow());
         heartbeats.monitor.gone(member.incarnation());
     }
 

@@ -166,6 +166,15 @@ public final class Following implements Life.Stage {
         return !isConnected() && connectingUntilNanos - agent.agenda.now() > 0;
     }
 
+    /** The member may get work, so it must not wait for a stream as an idle member does. */
+    void expectWork() {
+        if (isIdle() && !isCurrent() && agent.life().isIn(this)) {
+            agent.life().lane().cancel();
+            connectNow();
+        }
+        needStream(false);
+    }
+
     /** Resumes a suspended stream at once, or keeps an open one for a while. */
     void needStream(boolean remainsIdle) {
         if (staysIdle && !remainsIdle && !isCurrent() && agent.life().isIn(this)) {
@@ -176,13 +185,17 @@ public final class Following implements Life.Stage {
         }
         staysIdle = remainsIdle;
         if (suspension.isSuspended()) {
-            connectedUntilNanos = agent.agenda.now();
-            connectingUntilNanos = agent.agenda.after(RESUME_TIME);
-            lag.expectEvent(agent.agenda.now());
-            hurry();
-            agent.agenda.changed();
+            connectNow();
         }
         suspension.resume(agent.agenda.now());
+    }
+
+    private void connectNow() {
+        connectedUntilNanos = agent.agenda.now();
+        connectingUntilNanos = agent.agenda.after(RESUME_TIME);
+        lag.expectEvent(agent.agenda.now());
+        hurry();
+        agent.agenda.changed();
     }
 
     /** Suspends or resumes the stream. */

@@ -259,7 +259,7 @@ public final class Life {
 
     /** The member may get work, so it needs its stream. */
     public void expectWork() {
-        following.ifPresent(one -> one.needStream(false));
+        following.ifPresent(Following::expectWork);
     }
 
     /** The lease is back after an outage, so the nodes answer again. */
