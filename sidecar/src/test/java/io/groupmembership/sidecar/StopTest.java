@@ -239,6 +239,8 @@ class StopTest extends AgentProcesses {
         for (String name : List.of("HUP", "USR1")) {
             signal(agent, name);
         }
+        // the JVM handles each signal on a new thread, which must not be so late that the command has started
+        await().during(Duration.ofSeconds(1)).atMost(LIMIT).until(agent::isAlive);
         view(9, false);
         awaitOut("up\n");
 

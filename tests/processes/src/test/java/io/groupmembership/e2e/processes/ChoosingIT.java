@@ -68,7 +68,13 @@ class ChoosingIT {
     }
 
     private static void awaitWork(AgentProcess agent) {
-        await(agent.id() + " works").atMost(ProcessCluster.LIMIT).until(agent::output, out -> out.contains("works"));
+        awaitOutput(agent, "works");
+    }
+
+    private static void awaitOutput(AgentProcess agent, String text) {
+        await(agent.id() + " prints " + text)
+                .atMost(ProcessCluster.LIMIT)
+                .until(agent::output, out -> out.contains(text));
     }
 
     @Test
@@ -82,12 +88,12 @@ class ChoosingIT {
         assertThat(gm("lead", "named", "c").out()).isEqualTo("c leads named with token " + c.incarnation() + "\n");
 
         awaitWork(c);
-        assertThat(a.output()).contains("stopped named/a");
+        awaitOutput(a, "stopped named/a");
         assertThat(b.output()).doesNotContain("leading");
         assertThat(gm("history", "named", "--leaders").out()).contains("handed over the lead on request");
         assertThat(gm("drain", "named", "c", "--wait").out())
                 .isEqualTo("c is drained: it neither leads nor owns a shard\n");
-        assertThat(c.output()).contains("not-leading named/c");
+        awaitOutput(c, "not-leading named/c");
         GmRun refused = gm("lead", "named", "c");
         assertThat(refused.status()).isEqualTo(4);
         assertThat(refused.err()).contains("can't lead now: it is drained");
