@@ -39,7 +39,6 @@ public final class MonitorAssignments implements StateListener {
                 slot,
                 (group, member) -> mine.add(
                         MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())
-                                .withWork(hasWork(state, group.group(), member))
                                 .withFingerprint(state.fingerprint(group.group(), member))));
         detector.retainOnly(mine);
         // the changes up to here are unknown
@@ -90,17 +89,7 @@ public final class MonitorAssignments implements StateListener {
     private void watch(GroupKey group, Member member, GroupPolicy policy) {
         // the view after the whole entry: it only tells the agent that there is news
         detector.monitor(replica.read(state -> MonitoredMember.by(slot, group, member, policy, state.viewNumber(group))
-                .withWork(member.assignmentEpoch() > 1 && hasWork(state, group, member))
                 .withFingerprint(state.fingerprint(group, member))));
-    }
-
-    private static boolean hasWork(MembershipState state, GroupKey group, Member member) {
-        return state.leader(group)
-                        .filter(one -> one.incarnation() == member.incarnation())
-                        .isPresent()
-                || state.shardsOf(group, member.memberId(), member.incarnation())
-                        .filter(shards -> shards.capacity() > 0)
-                        .isPresent();
     }
 
     @Override

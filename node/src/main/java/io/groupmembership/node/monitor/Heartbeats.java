@@ -143,10 +143,11 @@ final class Heartbeats implements MonitorActions {
         }
     }
 
-    /** Updates the count of members over TCP after an ack, which may have changed a member's path. */
-    void carried(boolean byTcpBefore, boolean byTcp) {
-        if (byTcpBefore != byTcp) {
-            carriedByTcp += byTcp ? 1 : -1;
+    /** Updates the member's priority after an ack, and the count of members over TCP, because its path may have changed. */
+    void answered(LeasedMember member, boolean byTcpBefore) {
+        timers.updatePriority(member.timer);
+        if (byTcpBefore != member.isCarriedByTcp()) {
+            carriedByTcp += byTcpBefore ? -1 : 1;
         }
     }
 
@@ -164,6 +165,11 @@ final class Heartbeats implements MonitorActions {
         }
         boolean repeats = notices++ < MAX_REPEATED_NOTICES || watch.missed() == 0;
         Timers.Timed timer = new Timers.Timed() {
+            @Override
+            Timers.Priority priority() {
+                return watch.missed() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+            }
+
             @Override
             long take(long nowNanos) {
                 OptionalLong next = notice.send(nowNanos, member::pingOutsideRounds);

@@ -10,6 +10,7 @@ import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.MemberHash;
 import io.groupmembership.protocol.lease.GrantedLease;
+import io.groupmembership.protocol.lease.OwnState;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,17 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     @Override
     boolean isCarriedByTcp() {
         return path.carrier() == DatagramPath.TCP;
+    }
+
+    @Override
+    Timers.Priority priority() {
+        if (isOneOfThree()) {
+            return Timers.Priority.URGENT;
+        }
+        if (fingerprint() == OwnState.NEEDS_STREAM) {
+            return path.isUnanswered() ? Timers.Priority.WORKING_BUT_SILENT : Timers.Priority.WORKING;
+        }
+        return path.isUnanswered() ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
     }
 
     @Override
@@ -227,7 +239,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         keys.answered(key);
         place.answered();
         path.acked(by);
-        heartbeats.carried(byTcpBefore, isCarriedByTcp());
+        heartbeats.answered(this, byTcpBefore);
         if (leaseNanos > 0) {
             confirmedUntilNanos = wire.nowNanos() + leaseNanos;
             confirm(key, by, sentNanos, leaseNanos);

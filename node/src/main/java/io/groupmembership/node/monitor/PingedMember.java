@@ -30,13 +30,8 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         }
 
         @Override
-        boolean isUrgent() {
-            return isOneOfThree();
-        }
-
-        @Override
-        boolean hasWork() {
-            return member().hasWork();
+        Timers.Priority priority() {
+            return PingedMember.this.priority();
         }
     };
 
@@ -58,6 +53,10 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
     abstract void ping(long sequence);
 
     abstract boolean isCarriedByTcp();
+
+    Timers.Priority priority() {
+        return missed() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+    }
 
     /** Adds evidence that the rules don't have: failures to resolve the name or to connect. */
     abstract Evidence with(Evidence evidence, String nodeId);

@@ -57,6 +57,11 @@ final class Probing {
         }
 
         @Override
+        Timers.Priority priority() {
+            return isOwn() ? Timers.Priority.NORMAL : Timers.Priority.SILENT;
+        }
+
+        @Override
         long take(long nowNanos) {
             switch (probe.turn(nowNanos)) {
                 case PING -> place.target().ifPresent(target -> ping(target, nowNanos));

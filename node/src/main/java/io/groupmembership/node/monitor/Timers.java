@@ -1,17 +1,37 @@
 package io.groupmembership.node.monitor;
 
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of the event loop. Used only on the event loop.
  *
  * <p>They are sorted, not kept in a wheel of arrays: all members that a node takes over are due at once, and each slot
- * of such a wheel would grow to hold them. Urgent timers run first, so that such a burst does not delay them.
- * Those of members with work come next, because a late lease stops that work.
+ * of such a wheel would grow to hold them.
+ *
+ * <p>Timers that are due run in the order of their {@link Priority}. A silent member costs several times as much as one
+ * that answers, so without that order the loss of many members would make the loop too late to renew the leases of the rest.
  */
 final class Timers {
+    enum Priority {
+        /** A member with a short lease. */
+        URGENT,
+        /** A member that leads, is next in line or takes shards. A late lease stops that work. */
+        WORKING,
+        /** The same, while a ping is unanswered. */
+        WORKING_BUT_SILENT,
+        NORMAL,
+        /** Any other member while a ping is unanswered, and probes for other nodes. */
+        SILENT
+    }
+
+    /** One of this many turns goes to the timer that is most overdue, so that no priority waits forever. */
+    private static final int OLDEST_EVERY = 16;
+
     /** Pings of one tick are sent together, so members wake the loop at most 120 times a second. */
     static final long TICK_NANOS = 1L << 23;
 
@@ -27,10 +47,9 @@ final class Timers {
     private static final Comparator<Timed> BY_DEADLINE =
             Comparator.<Timed>comparingLong(timed -> timed.deadlineNanos).thenComparingLong(timed -> timed.sequence);
 
-    private final NavigableSet<Timed> urgent = new TreeSet<>(BY_DEADLINE);
-    private final NavigableSet<Timed> working = new TreeSet<>(BY_DEADLINE);
-    private final NavigableSet<Timed> others = new TreeSet<>(BY_DEADLINE);
+    private final Map<Priority, NavigableSet<Timed>> queues = new EnumMap<>(Priority.class);
     private long lastSequence;
+    private int size;
     private int routine;
 
     static long tickEndNanos(long nowNanos) {
@@ -39,29 +58,37 @@ final class Timers {
 
     /** Whether there are so few timers that the loop can sleep until the next one. */
     boolean areFew() {
-        return size() <= FEW;
+        return size <= FEW;
     }
 
     /** Whether the loop may sleep for {@value #ROUTINE_TICKS} ticks. */
     boolean areRoutine() {
-        return routine == size() && routine <= MAX_ROUTINE;
-    }
-
-    private int size() {
-        return urgent.size() + working.size() + others.size();
+        return routine == size && routine <= MAX_ROUTINE;
     }
 
     /** When the next timer is due, in nanoseconds of the clock; {@link Timed#NEVER} if there is none. */
     long nextNanos() {
-        return Math.min(nextNanos(urgent), Math.min(nextNanos(working), nextNanos(others)));
+        Timed next = next(Long.MIN_VALUE);
+        return next == null ? Timed.NEVER : next.deadlineNanos;
     }
 
-    private static long nextNanos(NavigableSet<Timed> waiting) {
-        return waiting.isEmpty() ? Timed.NEVER : waiting.first().deadlineNanos;
+    /** Returns the most important timer that is due by this time, or else the earliest one. */
+    private @Nullable Timed next(long dueByNanos) {
+        Timed earliest = null;
+        for (NavigableSet<Timed> queue : queues.values()) {
+            if (!queue.isEmpty()) {
+                Timed first = queue.first();
+                if (first.deadlineNanos <= dueByNanos) {
+                    return first;
+                }
+                earliest = earliest == null || first.deadlineNanos < earliest.deadlineNanos ? first : earliest;
+            }
+        }
+        return earliest;
     }
 
     private NavigableSet<Timed> queueOf(Timed timed) {
-        return timed.isUrgent() ? urgent : timed.hasWork() ? working : others;
+        return queues.computeIfAbsent(timed.queuedAs, _ -> new TreeSet<>(BY_DEADLINE));
     }
 
     /** Sets the next time, replacing any previous one. */
@@ -71,19 +98,25 @@ final class Timers {
         timed.sequence = ++lastSequence;
         timed.countsAsRoutine = timed.isRoutine();
         routine += timed.countsAsRoutine ? 1 : 0;
+        size++;
+        timed.queuedAs = timed.priority();
         queueOf(timed).add(timed);
+    }
+
+    /** Moves a timer that is set to the queue of its present priority. */
+    void updatePriority(Timed timed) {
+        if (timed.deadlineNanos != Timed.NEVER && timed.priority() != timed.queuedAs) {
+            set(timed, timed.deadlineNanos);
+        }
     }
 
     void cancel(Timed timed) {
         if (timed.deadlineNanos != Timed.NEVER) {
             queueOf(timed).remove(timed);
-            removed(timed);
+            timed.deadlineNanos = Timed.NEVER;
+            routine -= timed.countsAsRoutine ? 1 : 0;
+            size--;
         }
-    }
-
-    private void removed(Timed timed) {
-        timed.deadlineNanos = Timed.NEVER;
-        routine -= timed.countsAsRoutine ? 1 : 0;
     }
 
     /**
@@ -93,15 +126,18 @@ final class Timers {
      * @return whether some are left for the next pass
      */
     boolean takeTurns(int most, long nowNanos) {
-        for (int done = 0; done < most && nextNanos() <= nowNanos; done++) {
-            NavigableSet<Timed> rest = nextNanos(working) <= nowNanos ? working : others;
-            run((nextNanos(urgent) <= nowNanos ? urgent : rest).removeFirst(), nowNanos);
+        for (int turn = 1; turn <= most; turn++) {
+            Timed next = next(turn % OLDEST_EVERY == 0 ? Long.MIN_VALUE : nowNanos);
+            if (next == null || next.deadlineNanos > nowNanos) {
+                return false;
+            }
+            run(next, nowNanos);
         }
         return nextNanos() <= nowNanos;
     }
 
     private void run(Timed timed, long nowNanos) {
-        removed(timed);
+        cancel(timed);
         // reschedule even after an exception: an object without a timer would never run again
         long nextNanos = nowNanos + TICK_NANOS;
         try {
@@ -123,20 +159,15 @@ final class Timers {
 
         long sequence;
         private boolean countsAsRoutine;
+        private Priority queuedAs = Priority.NORMAL;
 
         /** Whether its next turn, and any answer until then, can wait for {@value #ROUTINE_TICKS} ticks. */
         boolean isRoutine() {
             return false;
         }
 
-        /** Always the same for one object. */
-        boolean isUrgent() {
-            return false;
-        }
-
-        /** Always the same for one object. */
-        boolean hasWork() {
-            return false;
+        Priority priority() {
+            return Priority.NORMAL;
         }
 
         /** Handles the timer, and returns its next time, in nanoseconds of the clock, or {@link #NEVER}. */

@@ -8,7 +8,9 @@ import io.groupmembership.node.monitor.Timers.Timed;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class TimersTest {
@@ -31,6 +33,23 @@ class TimersTest {
 
     private Timed once(String name, long deadlineNanos) {
         return set(name, deadlineNanos, () -> Timed.NEVER);
+    }
+
+    private Timed once(String name, long deadlineNanos, Supplier<Timers.Priority> priority) {
+        Timed timed = new Timed() {
+            @Override
+            Timers.Priority priority() {
+                return priority.get();
+            }
+
+            @Override
+            long take(long nowNanos) {
+                ran.add(name);
+                return NEVER;
+            }
+        };
+        timers.set(timed, deadlineNanos);
+        return timed;
     }
 
     /** All members that a node takes over are due at once. */
@@ -66,22 +85,34 @@ class TimersTest {
     @Test
     void afterATakeoverMembersWithWorkComeFirst() {
         once("idle", SECOND);
-        timers.set(
-                new Timed() {
-                    @Override
-                    boolean hasWork() {
-                        return true;
-                    }
-
-                    @Override
-                    long take(long nowNanos) {
-                        ran.add("leader");
-                        return NEVER;
-                    }
-                },
-                2 * SECOND);
+        once("leader", 2 * SECOND, () -> Timers.Priority.WORKING);
         timers.takeTurns(2, 2 * SECOND);
         assertThat(ran).containsExactly("leader", "idle");
+    }
+
+    @Test
+    void aMemberThatAnswersOvertakesTheSilentOnes() {
+        AtomicReference<Timers.Priority> priority = new AtomicReference<>(Timers.Priority.SILENT);
+        once("silent", SECOND, () -> Timers.Priority.SILENT);
+        Timed answering = once("answering", 2 * SECOND, priority::get);
+
+        priority.set(Timers.Priority.NORMAL);
+        timers.updatePriority(answering);
+        timers.takeTurns(10, 2 * SECOND);
+
+        assertThat(ran).containsExactly("answering", "silent");
+    }
+
+    @Test
+    void silentMembersGetTurnsWhileOthersKeepTheLoopBusy() {
+        once("silent", SECOND, () -> Timers.Priority.SILENT);
+        for (int i = 0; i < 100; i++) {
+            once("answering", 2 * SECOND);
+        }
+
+        timers.takeTurns(50, 2 * SECOND);
+
+        assertThat(ran).startsWith("answering").contains("silent");
     }
 
     @Test

@@ -14,17 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param policy the group's policy, of which only the part for this member is kept
  * @param view the number of the group's view, which pings carry
  * @param seat a seat that the node holds
- * @param hasWork whether it led or took shards when the node took it over
  * @param fingerprint of its own state, which pings carry
  */
 public record MonitoredMember(
-        GroupKey group, Member member, GroupPolicy policy, long view, int seat, boolean hasWork, long fingerprint) {
+        GroupKey group, Member member, GroupPolicy policy, long view, int seat, long fingerprint) {
     public MonitoredMember {
         policy = policy.forMember(member.spec());
     }
 
     public MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view, int seat) {
-        this(group, member, policy, view, seat, false, OwnState.NEEDS_STREAM);
+        this(group, member, policy, view, seat, OwnState.NEEDS_STREAM);
     }
 
     /** For a member with one monitor, or a probe. */
@@ -49,15 +48,11 @@ public record MonitoredMember(
         }
         boolean held = member.seatNumbers().contains(otherSeat)
                 && member.seat(otherSeat).slot() == member.seat(seat).slot();
-        return held ? new MonitoredMember(group, member, policy, view, otherSeat, hasWork, fingerprint) : null;
-    }
-
-    public MonitoredMember withWork(boolean works) {
-        return new MonitoredMember(group, member, policy, view, seat, works, fingerprint);
+        return held ? new MonitoredMember(group, member, policy, view, otherSeat, fingerprint) : null;
     }
 
     public MonitoredMember withFingerprint(long newFingerprint) {
-        return new MonitoredMember(group, member, policy, view, seat, hasWork, newFingerprint);
+        return new MonitoredMember(group, member, policy, view, seat, newFingerprint);
     }
 
     public String memberId() {
