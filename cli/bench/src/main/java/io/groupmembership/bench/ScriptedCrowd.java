@@ -103,14 +103,16 @@ public final class ScriptedCrowd {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
         BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
         members.add(agent);
+        boolean sleeps = members.size() > MAX_AWAKE;
         if (members.size() == MAX_AWAKE + 1) {
             members.forEach(BenchAgent::sleepWhileIdle);
-        } else if (members.size() > MAX_AWAKE) {
-            agent.sleepWhileIdle();
         }
         var _ = threads.submit(() -> {
             try {
                 agent.joined();
+                if (sleeps) {
+                    agent.sleepWhileIdle();
+                }
                 joined.increment();
                 return agent;
             } finally {

@@ -8,7 +8,9 @@ import io.groupmembership.sidecar.rules.Self;
 import io.groupmembership.sidecar.rules.Settings;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -17,13 +19,17 @@ import java.util.function.Function;
  * functions that it takes must return at once.
  */
 public final class StatusBoard {
-    /** Less than the time from a ping to a poll, with the default policy. */
-    private static final long SLEEP_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long SLEEP_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final Settings settings;
     private final LeaseClock clock;
     private final AgentState state;
-    private boolean sleepsWhileIdle;
+
+    /** Not a monitor, which would make the load tool's heartbeats wait until a woken virtual thread is scheduled. */
+    private final Lock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    private volatile boolean sleepsWhileIdle;
 
     /** @param lines accepts each line without waiting for its reader */
     public StatusBoard(Settings settings, AgentParts parts, Consumer<String> lines, Remarks remarks, LeaseClock clock) {
@@ -38,28 +44,37 @@ public final class StatusBoard {
 
     /**
      * Keeps the heartbeats of a member without a stream from waking the waiting threads. This is only for the load tool, whose
-     * agents have no application that would miss a renewed lease.
+     * agents have no application that would miss a renewed lease. They also poll minutes late if their pings stop.
      */
-    public synchronized void sleepWhileIdle() {
+    public void sleepWhileIdle() {
         sleepsWhileIdle = true;
     }
 
     private boolean isAsleep() {
-        return sleepsWhileIdle && state.life().isSuspended() && state.leaseEnd().isPresent();
+        return sleepsWhileIdle && state.life().isSuspended();
     }
 
     public Self now() {
         return apply(AgentState::now);
     }
 
-    public synchronized <T> T apply(Function<AgentState, T> action) {
+    public <T> T apply(Function<AgentState, T> action) {
+        lock.lock();
+        try {
+            return applyLocked(action);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <T> T applyLocked(Function<AgentState, T> action) {
         long version = state.version();
         try {
             state.at(clock.nanos());
             return action.apply(state);
         } finally {
             if (state.version() != version && !isAsleep()) {
-                notifyAll();
+                changed.signalAll();
             }
         }
     }
@@ -85,20 +100,25 @@ public final class StatusBoard {
     }
 
     /** The same, but empty after the time limit. */
-    public synchronized <T> Optional<T> await(Function<AgentState, Optional<T>> question, Duration limit)
+    public <T> Optional<T> await(Function<AgentState, Optional<T>> question, Duration limit)
             throws InterruptedException {
         long endNanos = System.nanoTime() + limit.toNanos();
-        while (!Thread.interrupted()) {
-            long version = state.version();
-            Optional<T> answer = apply(question);
-            long leftNanos = endNanos - System.nanoTime();
-            if (answer.isPresent() || leftNanos <= 0) {
-                return answer;
+        lock.lock();
+        try {
+            while (!Thread.interrupted()) {
+                long version = state.version();
+                Optional<T> answer = applyLocked(question);
+                long leftNanos = endNanos - System.nanoTime();
+                if (answer.isPresent() || leftNanos <= 0) {
+                    return answer;
+                }
+                if (state.version() == version) {
+                    long _ = changed.awaitNanos(Math.min(leftNanos, isAsleep() ? SLEEP_NANOS : state.waitNanos()));
+                }
             }
-            if (state.version() == version) {
-                TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, isAsleep() ? SLEEP_NANOS : state.waitNanos()));
-            }
+            throw new InterruptedException();
+        } finally {
+            lock.unlock();
         }
-        throw new InterruptedException();
     }
 }

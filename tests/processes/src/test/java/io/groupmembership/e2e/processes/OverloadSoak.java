@@ -198,8 +198,19 @@ class OverloadSoak {
             }
             measureFault(rig, "a pause of 15 s", () -> pause(rig.pids()));
             measureFault(rig, "a node's death", () -> rig.kill(2));
+            freezeCrowd(rig);
             assertRecovers(versions, rig);
         }
+    }
+
+    /** As when a zone fails, but leaves the nodes and the leaders alone. */
+    private static void freezeCrowd(OverloadRig rig) throws Exception {
+        Instant begun = Instant.now();
+        Signal.STOP.to(List.of(rig.crowd.process().pid()));
+        Thread.sleep(PATIENCE);
+        print(
+                "the crowd freezes: leaders ran nothing for up to %.1f s; then %s",
+                rig.bystanders.idleSeconds(begun), rig.metrics("gm_members .*"));
     }
 
     private static void hold(OverloadRig rig, int seconds) throws Exception {
