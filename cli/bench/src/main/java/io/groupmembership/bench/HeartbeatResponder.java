@@ -50,7 +50,11 @@ final class HeartbeatResponder implements AutoCloseable {
         // one socket stands for all members, and must not drop a burst of their pings
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 4 * 1024 * 1024);
         channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-        Thread.ofPlatform().daemon().name("heartbeats").start(this::answer);
+        Thread.ofPlatform()
+                .daemon()
+                .name("heartbeats")
+                .priority(Thread.MAX_PRIORITY)
+                .start(this::answer);
     }
 
     /** The address for the members' heartbeats. */

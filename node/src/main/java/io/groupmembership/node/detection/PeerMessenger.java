@@ -215,7 +215,8 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
                         .member(question.group(), question.memberId())
                         .filter(member -> member.incarnation() == question.incarnation())
                         .filter(member -> ReportedMembers.seatsOf(nodeId, member, state) == 0)
-                        .map(member -> new MonitoredMember(question.group(), member, state.policy(question.group()), 0))
+                        .map(member -> new MonitoredMember(question.group(), member, state.policy(question.group()), 0)
+                                .withFingerprint(state.fingerprint(question.group(), member)))
                         .stream())
                 .toList());
         members.forEach(member -> here.probe(member, questions.asker()));

@@ -140,6 +140,7 @@ final class Heartbeats implements MonitorActions {
     void reached(ConnectedMember member, long ackSequence) {
         if (monitor.acked(member, member.epoch(), ackSequence, 0, clock.getAsLong()) != NodeMonitor.STRAY) {
             meter.ack();
+            timers.updatePriority(member.timer);
         }
     }
 

@@ -62,9 +62,10 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             return Timers.Priority.URGENT;
         }
         if (fingerprint() == OwnState.NEEDS_STREAM) {
-            return path.isUnanswered() ? Timers.Priority.WORKING_BUT_SILENT : Timers.Priority.WORKING;
+            return missed() > 0 ? Timers.Priority.WORKING_BUT_SILENT : Timers.Priority.WORKING;
         }
-        return path.isUnanswered() ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+        // a member that needs TCP leaves one ping a minute unanswered
+        return path.isUnanswered() && !isCarriedByTcp() ? Timers.Priority.SILENT : super.priority();
     }
 
     @Override

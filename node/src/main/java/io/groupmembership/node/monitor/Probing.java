@@ -10,6 +10,7 @@ import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.MemberHash;
+import io.groupmembership.protocol.lease.OwnState;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,8 +57,12 @@ final class Probing {
             this.connection = new Connection(place, member, this);
         }
 
+        /** A probe may save its member from removal, so it must not wait longer than the monitor's own pings. */
         @Override
         Timers.Priority priority() {
+            if (member.mode() == HeartbeatMode.UDP && member.fingerprint() == OwnState.NEEDS_STREAM) {
+                return isOwn() ? Timers.Priority.WORKING : Timers.Priority.WORKING_BUT_SILENT;
+            }
             return isOwn() ? Timers.Priority.NORMAL : Timers.Priority.SILENT;
         }
 

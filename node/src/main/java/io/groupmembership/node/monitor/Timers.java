@@ -22,10 +22,10 @@ final class Timers {
         URGENT,
         /** A member that leads, is next in line or takes shards. A late lease stops that work. */
         WORKING,
-        /** The same, while a ping is unanswered. */
-        WORKING_BUT_SILENT,
         NORMAL,
-        /** Any other member while a ping is unanswered, and probes for other nodes. */
+        /** A working member that has missed a round. */
+        WORKING_BUT_SILENT,
+        /** Any other member that does not answer. */
         SILENT
     }
 

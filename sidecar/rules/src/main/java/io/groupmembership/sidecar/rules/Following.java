@@ -168,34 +168,27 @@ public final class Following implements Life.Stage {
 
     /** The member may get work, so it must not wait for a stream as an idle member does. */
     void expectWork() {
-        if (isIdle() && !isCurrent() && agent.life().isIn(this)) {
-            agent.life().lane().cancel();
-            connectNow();
-        }
+        staysIdle = expectsNoWork();
         needStream(false);
     }
 
     /** Resumes a suspended stream at once, or keeps an open one for a while. */
     void needStream(boolean remainsIdle) {
-        if (staysIdle && !remainsIdle && !isCurrent() && agent.life().isIn(this)) {
-            // the present attempt may be waiting behind other idle members
+        // the present attempt may be waiting behind other idle members
+        boolean replacesAttempt =
+                staysIdle && !remainsIdle && !isCurrent() && agent.life().isIn(this);
+        if (replacesAttempt) {
             agent.life().lane().cancel();
+        }
+        staysIdle = remainsIdle;
+        if (replacesAttempt || suspension.isSuspended()) {
+            connectedUntilNanos = agent.agenda.now();
+            connectingUntilNanos = agent.agenda.after(RESUME_TIME);
+            lag.expectEvent(agent.agenda.now());
             hurry();
             agent.agenda.changed();
         }
-        staysIdle = remainsIdle;
-        if (suspension.isSuspended()) {
-            connectNow();
-        }
         suspension.resume(agent.agenda.now());
-    }
-
-    private void connectNow() {
-        connectedUntilNanos = agent.agenda.now();
-        connectingUntilNanos = agent.agenda.after(RESUME_TIME);
-        lag.expectEvent(agent.agenda.now());
-        hurry();
-        agent.agenda.changed();
     }
 
     /** Suspends or resumes the stream. */

@@ -32,6 +32,13 @@ record CrowdProcess(Process process) {
                                 "-Xmn512m",
                                 "-XX:+AlwaysPreTouch",
                                 "-XX:+UseTransparentHugePages",
+                                // one thread answers the pings of three nodes, so it needs more than an equal share of
+                                // the CPU
+                                "-XX:ThreadPriorityPolicy=1",
+                                "-XX:JavaPriority10_To_OSPriority=-15",
+                                // the standard output is for answers
+                                "-Xlog:disable",
+                                "-Xlog:all=warning:stderr",
                                 // the nodes choose this one anyway, and a second key for each attempt would overload
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",

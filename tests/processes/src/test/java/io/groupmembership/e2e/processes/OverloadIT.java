@@ -44,14 +44,16 @@ class OverloadIT {
         }
     }
 
-    /** Each batch waits for the one before it, so that a slow machine does not pile up thousands of newcomers. */
+    /** At most two batches are outstanding, so that a slow machine does not pile up thousands of newcomers. */
     private static void addUntilHandshakesWait(OverloadRig rig) throws IOException, InterruptedException {
         Instant deadline = Instant.now().plus(OverloadRig.PATIENCE);
         while (!rig.handshakesWait()) {
             assertThat(Instant.now())
                     .as("the time when no handshake had waited yet")
                     .isBefore(deadline);
-            if (rig.crowd.counts().absent() < BATCH) {
+            CrowdProcess.Counts counts = rig.crowd.counts();
+            assertThat(counts.joins()).as("joins before any had to wait").isLessThan(1_000);
+            if (counts.absent() < BATCH) {
                 rig.crowd.add(BATCH, 1);
             }
             Thread.sleep(50);

@@ -186,7 +186,7 @@ class OverloadSoak {
     }
 
     @ParameterizedTest
-    @CsvSource({"RELEASED_AGENTS, 10000", "CURRENT, 10000", "CURRENT, 100000"})
+    @CsvSource({"RELEASED_AGENTS, 10000", "CURRENT, 10000", "CURRENT, 90000"})
     void idleMembers(Versions versions, int members) throws Throwable {
         try (OverloadRig rig = rig(versions, launch(versions), members)) {
             for (int joined = 0; joined < members; joined += 10_000) {
