@@ -115,8 +115,7 @@ class IdleSimulationTest {
     void anOfferEndsTheBackoffOfAnIdleMemberWhoseStreamBroke() {
         Group group = new Group(Parts.PRODUCTION);
         Agent offered = group.idle.getLast();
-        offered.host.pingPath = DatagramPath.TCP;
-        group.run(85_000);
+        assertThat(group.probe(offered, 150)).as("an offer opens the stream").hasSize(1);
         offered.host.http = Host.Http.REFUSED;
         offered.calls.breakStream();
         group.run(20_000);
