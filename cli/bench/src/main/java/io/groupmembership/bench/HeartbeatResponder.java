@@ -45,6 +45,7 @@ final class HeartbeatResponder implements AutoCloseable {
     private final Map<Long, Runnable> earlyPings = new ConcurrentHashMap<>();
 
     /** Listens on the address that leads to this node, because nodes refuse loopback from another machine. */
+    @SuppressWarnings("ThreadPriorityCheck") // only the largest crowds need the priority
     HeartbeatResponder(URI node) throws IOException {
         channel = DatagramChannel.open().bind(new InetSocketAddress(addressToward(node), 0));
         // one socket stands for all members, and must not drop a burst of their pings
