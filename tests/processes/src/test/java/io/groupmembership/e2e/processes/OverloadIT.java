@@ -6,9 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Started;
 import io.groupmembership.testing.Needs;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,18 +44,22 @@ class OverloadIT {
     }
 
     /** At most two batches are outstanding, so that a slow machine does not pile up thousands of newcomers. */
-    private static void addUntilHandshakesWait(OverloadRig rig) throws IOException, InterruptedException {
-        Instant deadline = Instant.now().plus(OverloadRig.PATIENCE);
-        while (!rig.handshakesWait()) {
-            assertThat(Instant.now())
-                    .as("the time when no handshake had waited yet")
-                    .isBefore(deadline);
-            CrowdProcess.Counts counts = rig.crowd.counts();
-            assertThat(counts.joins()).as("joins before any had to wait").isLessThan(1_000);
-            if (counts.absent() < BATCH) {
-                rig.crowd.add(BATCH, 1);
-            }
-            Thread.sleep(50);
-        }
+    private static void addUntilHandshakesWait(OverloadRig rig) {
+        await("a handshake waits")
+                .atMost(OverloadRig.PATIENCE)
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> {
+                    if (rig.handshakesWait()) {
+                        return true;
+                    }
+                    CrowdProcess.Counts counts = rig.crowd.counts();
+                    assertThat(counts.joins())
+                            .as("joins before any had to wait")
+                            .isLessThan(1_000);
+                    if (counts.absent() < BATCH) {
+                        rig.crowd.add(BATCH, 1);
+                    }
+                    return false;
+                });
     }
 }
