@@ -45,6 +45,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The shipped agent. Its {@link AgentState} decides everything; this class stands for its threads, its local API and its
@@ -53,6 +54,7 @@ import java.util.function.Consumer;
  */
 class Agent extends Client implements Life.Links, Remarks {
     private static final int MAX_ROUNDS = 200;
+    private static final Pattern BACKOFF = Pattern.compile("Joining again in (\\d+) s");
 
     final AgentOptions options;
     final AgentState state;
@@ -72,6 +74,8 @@ class Agent extends Client implements Life.Links, Remarks {
 
     /** As in the last event that said so. */
     boolean wasToldDrained;
+
+    private long backoffEndsNanos;
 
     final List<Application> applications = new ArrayList<>();
     final List<ShardWorker> workers = new ArrayList<>();
@@ -321,6 +325,9 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     public void say(String text) {
+        BACKOFF.matcher(text)
+                .results()
+                .forEach(match -> backoffEndsNanos = world.now() + Long.parseLong(match.group(1)) * World.SECOND);
         world.tell(() -> name() + ": " + text);
         fencedNanos = text.startsWith("fenced ") ? clockNow() : fencedNanos;
         if (text.startsWith("fenced ") || text.startsWith("stopping the command, because")) {
@@ -423,6 +430,11 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     boolean believes() {
         return super.believes() || hasValidLease();
+    }
+
+    @Override
+    boolean isBackingOff() {
+        return world.now() < backoffEndsNanos;
     }
 
     @Override

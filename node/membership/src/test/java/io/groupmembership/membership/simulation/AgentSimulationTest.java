@@ -15,6 +15,12 @@ class AgentSimulationTest {
                 .isGreaterThan(20L * QUICK_SEEDS);
     }
 
+    @Test
+    void aLaggingNodeAppliesTheJoinBeforeItOpensTheStream() {
+        assertThat(Simulation.run(Plan.ofAgents(2_527), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
     /** Its monitors are older, so only the node itself can end that stream. */
     @Test
     void anAgentLeavesANodeThatIsOutOfTheConfiguration() {

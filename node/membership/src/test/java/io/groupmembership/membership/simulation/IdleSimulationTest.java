@@ -32,6 +32,12 @@ class IdleSimulationTest {
                 .isGreaterThan(2L * QUICK_SEEDS);
     }
 
+    @Test
+    void theChecksAllowTheBackoffOfAnUnreachableMember() {
+        assertThat(Simulation.run(Plan.ofIdle(2_612), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
     /** In these, an idle member is evicted from a group that outlasts outages, and stops answering before its removal. */
     @ParameterizedTest
     @ValueSource(longs = {1147, 1273, 1652})

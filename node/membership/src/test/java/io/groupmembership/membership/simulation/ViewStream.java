@@ -24,6 +24,7 @@ final class ViewStream {
     final Following following;
     final long incarnation;
 
+    private final Simulation simulation;
     private final World world;
     private final Agent agent;
     private final Optional<UUID> instance;
@@ -38,6 +39,7 @@ final class ViewStream {
     private boolean closed;
 
     ViewStream(Simulation simulation, Agent agent, Node node, Errand.Follow errand) {
+        this.simulation = simulation;
         this.world = simulation.world;
         this.openedNanos = world.now();
         this.agent = agent;
@@ -69,7 +71,7 @@ final class ViewStream {
         if (closed) {
             return;
         }
-        if (node.isUpToDate()) {
+        if (node.isUpToDate() && !lacksTheJoin()) {
             node.streams.add(this);
             flush();
             repeatLater();
@@ -82,6 +84,13 @@ final class ViewStream {
         } else {
             arrive(() -> agent.calls.broke(this));
         }
+    }
+
+    /** A real read barrier waits for the member's join, but the simulated one may be an entry behind. */
+    private boolean lacksTheJoin() {
+        return isOwn
+                && node.state.viewNumber(agent.group) <= position
+                && ownState().shards() == null;
     }
 
     /**
@@ -110,7 +119,12 @@ final class ViewStream {
         if (isOwn && !closed && !silent) {
             world.timer(node, world.now() + OwnState.REPEAT_NANOS, () -> {
                 if (!isDue && !closed && !urgent(ownState()).equals(told)) {
-                    throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState());
+                    throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState()
+                            + ", but " + told);
+                }
+                if (agent.isBroken && !closed && !silent && simulation.isLame(node)) {
+                    // as in endIfCutOff: no heartbeat shows that a new format level allows reports of failing shards
+                    arrive(() -> agent.calls.broke(this));
                 }
                 concern();
                 repeatLater();
