@@ -75,7 +75,8 @@ class Agent extends Client implements Life.Links, Remarks {
     /** As in the last event that said so. */
     boolean wasToldDrained;
 
-    private long backoffEndsNanos;
+    /** When the agent has said that it joins again, after the nodes could not reach it. */
+    long backoffEndsNanos;
 
     final List<Application> applications = new ArrayList<>();
     final List<ShardWorker> workers = new ArrayList<>();
@@ -430,11 +431,6 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     boolean believes() {
         return super.believes() || hasValidLease();
-    }
-
-    @Override
-    boolean isBackingOff() {
-        return world.now() < backoffEndsNanos;
     }
 
     @Override

@@ -268,9 +268,7 @@ final class Checks {
                     .member(client.group, client.memberId)
                     .filter(member -> member.spec().instance().orElseThrow().equals(client.instance))
                     .isPresent();
-            if (client.alive
-                    && client.wants
-                    && (client.isBackingOff() || (client.isStayingOut() && excused.contains(client)))) {
+            if (client.alive && client.wants && client.isStayingOut() && excused.contains(client)) {
                 continue;
             }
             if (client.alive && client.wants) {

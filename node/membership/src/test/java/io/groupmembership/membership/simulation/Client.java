@@ -94,11 +94,6 @@ class Client extends Actor {
         return believes();
     }
 
-    /** Whether it is within the backoff that it announced after the nodes could not reach it. */
-    boolean isBackingOff() {
-        return false;
-    }
-
     /** Whether it waits with its next join, or has only just joined again. */
     boolean isStayingOut() {
         return false;

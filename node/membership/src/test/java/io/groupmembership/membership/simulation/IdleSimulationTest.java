@@ -33,7 +33,7 @@ class IdleSimulationTest {
     }
 
     @Test
-    void theChecksAllowTheBackoffOfAnUnreachableMember() {
+    void aMemberThatWasUnreachableJoinsAgainAfterALongBackoff() {
         assertThat(Simulation.run(Plan.ofIdle(2_612), Parts.PRODUCTION).violation())
                 .isEmpty();
     }

@@ -177,7 +177,18 @@ final class Simulation {
         world.runUntil(FAULTS_NANOS);
         heal();
         world.runUntil(FAULTS_NANOS + quietNanos() + successionNanos());
+        awaitBackoffs();
         checks.complete();
+    }
+
+    /** A member that the nodes could not reach stays out for five minutes at most, and must then be back. */
+    private void awaitBackoffs() {
+        agents().stream()
+                .filter(agent -> agent.alive && agent.backoffEndsNanos > world.now() && !checks.excused.contains(agent))
+                .mapToLong(agent -> agent.backoffEndsNanos)
+                .max()
+                .ifPresent(endNanos ->
+                        world.runUntil(Math.min(endNanos, world.now() + 300 * World.SECOND) + 5 * World.SECOND));
     }
 
     private long quietNanos() {
