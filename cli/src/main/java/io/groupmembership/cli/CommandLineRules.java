@@ -19,7 +19,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 final class CommandLineRules {
     private static final Pattern OPTION = Pattern.compile("--?\\p{Alpha}.*", Pattern.DOTALL);
-    private static final int LONGEST_SHOWN = 80;
+    private static final int MAX_SHOWN_CHARACTERS = 80;
 
     private CommandLineRules() {}
 
@@ -84,28 +84,28 @@ final class CommandLineRules {
         String shown = "'" + printable(word) + "'";
         boolean option = OPTION.matcher(word).matches();
         // picocli suggests the most similar command first, but options with the same beginning in any order
-        String meant = (option
-                        ? e.getSuggestions().stream().min(Comparator.comparingInt(name -> unlike(name, word)))
+        String suggestion = (option
+                        ? e.getSuggestions().stream().min(Comparator.comparingInt(name -> lengthDifference(name, word)))
                         : e.getSuggestions().stream().findFirst())
                 .map(name -> ": did you mean " + name + "?")
                 .orElse("");
         boolean takesValues =
                 !e.getCommandLine().getCommandSpec().positionalParameters().isEmpty();
         if (option) {
-            return "no such option: " + shown + meant
-                    + (takesValues && meant.isEmpty() ? " (put values that look like an option after --)" : "");
+            return "no such option: " + shown + suggestion
+                    + (takesValues && suggestion.isEmpty() ? " (put values that look like an option after --)" : "");
         }
         return e.getCommandLine().getSubcommands().isEmpty()
                 ? "unexpected argument: " + shown
-                : "no such command: " + shown + meant;
+                : "no such command: " + shown + suggestion;
     }
 
-    private static int unlike(String name, String word) {
+    private static int lengthDifference(String name, String word) {
         return Math.abs(name.length() - word.length());
     }
 
     private static String printable(String word) {
-        String shown = word.length() > LONGEST_SHOWN ? word.substring(0, LONGEST_SHOWN) + "…" : word;
+        String shown = word.length() > MAX_SHOWN_CHARACTERS ? word.substring(0, MAX_SHOWN_CHARACTERS) + "…" : word;
         return shown.replaceAll("\\p{Cntrl}", "?");
     }
 }

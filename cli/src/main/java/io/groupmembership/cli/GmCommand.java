@@ -20,13 +20,13 @@ import io.groupmembership.cli.groups.WatchCommand;
 import io.groupmembership.cli.kubernetes.RecoverCommand;
 import io.groupmembership.cli.kubernetes.TeamRoleCommand;
 import io.groupmembership.cli.kv.KvCommand;
-import io.groupmembership.cli.local.DownCommand;
-import io.groupmembership.cli.local.StatusCommand;
-import io.groupmembership.cli.local.UpCommand;
 import io.groupmembership.cli.namespaces.LimitsCommand;
 import io.groupmembership.cli.namespaces.NamespacesCommand;
-import io.groupmembership.cli.nodes.NodesChanges;
+import io.groupmembership.cli.nodes.NodesSubcommands;
 import io.groupmembership.cli.ui.UiCommand;
+import io.groupmembership.cli.up.DownCommand;
+import io.groupmembership.cli.up.StatusCommand;
+import io.groupmembership.cli.up.UpCommand;
 import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -87,14 +87,14 @@ public final class GmCommand implements Callable<Integer> {
         gm.getOut().flush();
         gm.getErr().flush();
         return exitCode == ExitCode.OK && invocation.out() instanceof StandardOutput output
-                ? written(invocation, output)
+                ? checkOutput(invocation, output)
                 : exitCode;
     }
 
     /** Fails if output could not be written, for example because the disk is full. */
-    private static int written(Invocation invocation, StandardOutput output) {
+    private static int checkOutput(Invocation invocation, StandardOutput output) {
         Optional<String> failure = output.failure();
-        failure.ifPresent(why -> invocation.err().println("error: can't write to standard output: " + why));
+        failure.ifPresent(reason -> invocation.err().println("error: can't write to standard output: " + reason));
         return failure.isPresent() ? ExitCode.ERROR : ExitCode.OK;
     }
 
@@ -109,7 +109,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("down", () -> new DownCommand(invocation));
         commands.put("status", () -> new StatusCommand(invocation));
         commands.put("check", () -> CheckCommand.commandLine(invocation));
-        commands.put("join", () -> elsewhere(invocation, "join", "Join a group for as long as this command runs."));
+        commands.put("join", () -> delegated(invocation, "join", "Join a group for as long as this command runs."));
         commands.put("drain", () -> new DrainCommand(invocation));
         commands.put("lead", () -> new LeadCommand(invocation));
         commands.put("leave", () -> new LeaveCommand(invocation));
@@ -121,7 +121,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("ui", () -> new UiCommand(invocation));
         commands.put(
                 "nodes",
-                () -> NodesChanges.below(new NodesCommand(invocation), invocation)
+                () -> NodesSubcommands.addTo(new NodesCommand(invocation), invocation)
                         .addSubcommand(new CompleteUpgradeCommand(invocation)));
         commands.put("explain", () -> new ExplainCommand(invocation));
         commands.put("history", () -> new HistoryCommand(invocation));
@@ -137,12 +137,12 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("team-role", () -> new TeamRoleCommand(invocation));
         commands.put(
                 "bench",
-                () -> elsewhere(
+                () -> delegated(
                         invocation,
                         "bench",
                         "Measure a cluster: joins, reads, fan-out, agents, many members, disk use."));
         commands.put("completion", () -> new CompletionCommand(invocation));
-        commands.put("help", () -> elsewhere(invocation, "help", "Show the help of a command: gm help kv put."));
+        commands.put("help", () -> delegated(invocation, "help", "Show the help of a command: gm help kv put."));
         commands.put("version", () -> new VersionCommand(invocation));
         if (!invocation.isInstalled()) {
             commands.putAll(commandsOfCheckout(invocation));
@@ -154,39 +154,39 @@ public final class GmCommand implements Callable<Integer> {
     /** The commands that need the sources. */
     private static Map<String, Supplier<Object>> commandsOfCheckout(Invocation invocation) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("build", () -> elsewhere(invocation, "build", "Build now, even if nothing has changed."));
-        commands.put("docs", () -> elsewhere(invocation, "docs", "Build the manual as a site with search."));
+        commands.put("build", () -> delegated(invocation, "build", "Build now, even if nothing has changed."));
+        commands.put("docs", () -> delegated(invocation, "docs", "Build the manual as a site with search."));
         commands.put(
                 "test",
-                () -> elsewhere(invocation, "test", "Run the tests: gm test [--fast | --rest | --all] [suite]."));
+                () -> delegated(invocation, "test", "Run the tests: gm test [--fast | --rest | --all] [suite]."));
         commands.put(
                 "simulate",
-                () -> elsewhere(
+                () -> delegated(
                         invocation,
                         "simulate",
                         "Test the protocol in a simulator with faults: gm simulate [--seeds N] [--from S]"
                                 + " [--minutes M] [--only KIND] [--seed S]."));
         commands.put(
                 "soak",
-                () -> elsewhere(
+                () -> delegated(
                         invocation,
                         "soak",
                         "Run long tests with faults: gm soak [--minutes M] [fleet] [chaos] [simulator]."));
         commands.put(
                 "kube",
-                () -> elsewhere(
+                () -> delegated(
                         invocation,
                         "kube",
                         "Start or stop a Kubernetes cluster in containers, with everything installed: gm kube up|down."));
         commands.put(
                 "push",
-                () -> elsewhere(
+                () -> delegated(
                         invocation,
                         "push",
                         "Build the images and charts, and push them to your registry: gm push REGISTRY."));
         commands.put(
                 "package",
-                () -> elsewhere(invocation, "package", "Build the release files: archives, images and charts."));
+                () -> delegated(invocation, "package", "Build the release files: archives, images and charts."));
         return commands;
     }
 
@@ -198,13 +198,13 @@ public final class GmCommand implements Callable<Integer> {
         addHelp(gm);
         HelpExamples.addTo(gm, invocation.command());
         CommandLineRules.apply(gm);
-        gm.setExecutionExceptionHandler((e, _, _) -> failed(invocation, e));
-        gm.setParameterExceptionHandler((e, arguments) -> misused(invocation, e, List.of(arguments)));
+        gm.setExecutionExceptionHandler((e, _, _) -> reportFailure(invocation, e));
+        gm.setParameterExceptionHandler((e, arguments) -> reportUsageError(invocation, e, List.of(arguments)));
         return gm;
     }
 
-    private static CommandLine elsewhere(Invocation invocation, String name, String description) {
-        CommandLine command = new CommandLine(new LauncherCommand(invocation, name));
+    private static CommandLine delegated(Invocation invocation, String name, String description) {
+        CommandLine command = new CommandLine(new DelegatedCommand(invocation, name));
         command.getCommandSpec().name(name);
         command.getCommandSpec().usageMessage().description(description);
         return command;
@@ -221,7 +221,7 @@ public final class GmCommand implements Callable<Integer> {
         commandLine.getSubcommands().values().forEach(GmCommand::addHelp);
     }
 
-    private static int failed(Invocation invocation, Exception e) {
+    private static int reportFailure(Invocation invocation, Exception e) {
         if (e instanceof CliFailure failure) {
             invocation.err().println("error: " + failure.line());
             return failure.exitCode();
@@ -235,7 +235,7 @@ public final class GmCommand implements Callable<Integer> {
         return ExitCode.ERROR;
     }
 
-    private static int misused(Invocation invocation, ParameterException e, List<String> arguments) {
+    private static int reportUsageError(Invocation invocation, ParameterException e, List<String> arguments) {
         invocation
                 .err()
                 .println("error: " + CommandLineRules.problem(e, arguments) + ": see "

@@ -66,7 +66,7 @@ public final class StandardOutput extends PrintStream {
     }
 
     /** From now on, this process ends when its output no longer has a reader, even if it writes nothing. */
-    public void endProcessWithReader() {
+    public void exitWhenPipeCloses() {
         if (StandardOutput.class.getModule().isNativeAccessEnabled()) {
             Thread.ofPlatform().daemon().name("reader").start(() -> {
                 if (awaitReaderGone()) {
@@ -86,13 +86,13 @@ public final class StandardOutput extends PrintStream {
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
             // struct pollfd: int fd, short events, short revents
-            MemorySegment asked = arena.allocate(8, 4);
-            asked.set(ValueLayout.JAVA_INT, 0, DESCRIPTOR);
-            int answered;
+            MemorySegment pollFd = arena.allocate(8, 4);
+            pollFd.set(ValueLayout.JAVA_INT, 0, DESCRIPTOR);
+            int readyCount;
             do {
-                answered = (int) poll.invokeExact(asked, 1L, -1);
-            } while (answered < 0);
-            return (asked.get(ValueLayout.JAVA_SHORT, 6) & GONE) != 0;
+                readyCount = (int) poll.invokeExact(pollFd, 1L, -1);
+            } while (readyCount < 0);
+            return (pollFd.get(ValueLayout.JAVA_SHORT, 6) & GONE) != 0;
         } catch (Throwable e) {
             return false;
         }

@@ -31,7 +31,7 @@ class HelpExamplesTest {
     private static Stream<String> below(CommandLine command, String name) {
         Stream<String> children = command.getSubcommands().entrySet().stream()
                 .flatMap(child -> below(child.getValue(), (name + " " + child.getKey()).strip()));
-        boolean runs = !(command.getCommand() instanceof LauncherCommand)
+        boolean runs = !(command.getCommand() instanceof DelegatedCommand)
                 && !command.getCommandSpec().usageMessage().hidden()
                 && command.getSubcommands().isEmpty();
         return runs || lastLine(command).startsWith(START) ? Stream.concat(Stream.of(name), children) : children;

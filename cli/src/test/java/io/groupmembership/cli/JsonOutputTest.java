@@ -133,7 +133,7 @@ class JsonOutputTest {
         Stream<String> below = command.getSubcommands().entrySet().stream()
                 .flatMap(child -> withoutJson(child.getValue(), (name + " " + child.getKey()).strip()));
         boolean lacks = !name.isEmpty()
-                && !(command.getCommand() instanceof LauncherCommand)
+                && !(command.getCommand() instanceof DelegatedCommand)
                 && !command.getCommandSpec().usageMessage().hidden()
                 && command.getCommandSpec().findOption("-o") == null;
         return lacks ? Stream.concat(Stream.of(name), below) : below;

@@ -45,7 +45,7 @@ class ReferenceTest {
                 }));
         // an alias lists a command twice
         for (CommandLine child : new LinkedHashSet<>(command.getSubcommands().values())) {
-            if (!(child.getCommand() instanceof LauncherCommand)
+            if (!(child.getCommand() instanceof DelegatedCommand)
                     && !child.getCommandSpec().usageMessage().hidden()) {
                 describe(child, name + " " + child.getCommandName(), page);
             }

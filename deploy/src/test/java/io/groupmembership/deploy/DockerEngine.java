@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** This machine's Docker engine, used through its command line. */
 final class DockerEngine {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private DockerEngine() {}
 
@@ -37,14 +37,14 @@ final class DockerEngine {
     }
 
     /** Runs a container with the restrictions of a pod, until it ends or the time is up, and removes it. */
-    static Ended run(String image, Duration limit, List<String> options, List<String> arguments)
+    static Ended run(String image, Duration timeout, List<String> options, List<String> arguments)
             throws IOException, InterruptedException {
-        return runUntil(Optional.empty(), image, limit, options, arguments);
+        return runUntil(Optional.empty(), image, timeout, options, arguments);
     }
 
     /** The same, but also stops once the output contains this text. */
     static Ended runUntil(
-            Optional<String> said, String image, Duration limit, List<String> options, List<String> arguments)
+            Optional<String> said, String image, Duration timeout, List<String> options, List<String> arguments)
             throws IOException, InterruptedException {
         String name = "image-check-" + UUID.randomUUID();
         List<String> command = new ArrayList<>(List.of("run", "--name", name, "--read-only", "--network", "none"));
@@ -53,17 +53,17 @@ final class DockerEngine {
         command.add(image);
         command.addAll(arguments);
         try {
-            return docker(command, limit, said);
+            return docker(command, timeout, said);
         } finally {
             docker(List.of("rm", "--force", name));
         }
     }
 
     private static Ended docker(List<String> arguments) throws IOException, InterruptedException {
-        return docker(arguments, LIMIT, Optional.empty());
+        return docker(arguments, TIMEOUT, Optional.empty());
     }
 
-    private static Ended docker(List<String> arguments, Duration limit, Optional<String> said)
+    private static Ended docker(List<String> arguments, Duration timeout, Optional<String> said)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("docker"));
         command.addAll(arguments);
@@ -74,7 +74,7 @@ final class DockerEngine {
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(output.toFile())
                     .start();
-            long endNanos = System.nanoTime() + limit.toNanos();
+            long endNanos = System.nanoTime() + timeout.toNanos();
             boolean ended = false;
             while (!ended
                     && System.nanoTime() - endNanos < 0

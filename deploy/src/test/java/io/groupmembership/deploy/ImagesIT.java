@@ -27,7 +27,7 @@ class ImagesIT {
     private static final int WRITABLE_BY_OTHERS = 0002;
     private static final int EXECUTABLE = 0111;
     private static final int SET_ID = 06000;
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static Path tar(String image) {
         return IMAGES.resolve(image + ".tar");
@@ -131,14 +131,14 @@ class ImagesIT {
         List<String> arguments = new ArrayList<>(List.of("@/app/jvm.args"));
         arguments.addAll(options);
         arguments.addAll(List.of("-cp", jar, "-version"));
-        return DockerEngine.run(image, LIMIT, List.of("--entrypoint", "java"), arguments);
+        return DockerEngine.run(image, TIMEOUT, List.of("--entrypoint", "java"), arguments);
     }
 
     @Test
     void aSidecarWritesNowhere() throws IOException, InterruptedException {
         String sidecar = DockerEngine.load(tar("sidecar"));
 
-        Ended helped = DockerEngine.run(sidecar, LIMIT, List.of(), List.of("--help"));
+        Ended helped = DockerEngine.run(sidecar, TIMEOUT, List.of(), List.of("--help"));
 
         assertThat(helped.status()).as(helped.output()).isZero();
         assertThat(helped.output()).startsWith("Usage:");
@@ -151,10 +151,10 @@ class ImagesIT {
         List<String> settings =
                 List.of("--env", "GM_NODE_ID=n-0", "--env", "GM_HOST=127.0.0.1", "--env", "GM_BIND=127.0.0.1");
 
-        Ended without = DockerEngine.run(node, LIMIT, settings, List.of());
+        Ended without = DockerEngine.run(node, TIMEOUT, settings, List.of());
         List<String> both = new ArrayList<>(settings);
         both.addAll(volume);
-        Ended with = DockerEngine.runUntil(Optional.of("waits to be formed"), node, LIMIT, both, List.of());
+        Ended with = DockerEngine.runUntil(Optional.of("waits to be formed"), node, TIMEOUT, both, List.of());
 
         assertThat(without.status()).as(without.output()).isEqualTo(3);
         assertThat(with.output()).contains("waits to be formed");
@@ -171,7 +171,7 @@ class ImagesIT {
                 "--env=GM_HOST=127.0.0.1",
                 "--env=GM_BIND=127.0.0.1");
 
-        Ended ended = DockerEngine.runUntil(Optional.of("waits to be formed"), node, LIMIT, options, List.of());
+        Ended ended = DockerEngine.runUntil(Optional.of("waits to be formed"), node, TIMEOUT, options, List.of());
 
         assertThat(ended.output()).contains("waits to be formed");
     }

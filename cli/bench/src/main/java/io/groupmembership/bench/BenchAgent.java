@@ -36,26 +36,26 @@ import java.util.function.Predicate;
  * The shipped agent without a command or a local API, on virtual threads. It differs on the wire in two ways: it shares
  * its UDP port with the others, and does not repeat acks.
  */
-final class BenchAgent implements Crowd.Member {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+final class BenchAgent implements MemberPool.Member {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** What all agents of a test share. */
-    static final class Surroundings implements Remarks {
+    static final class SharedContext implements Remarks {
         final LongAdder fenced = new LongAdder();
         final LongAdder removed = new LongAdder();
-        volatile String lastRemark = "";
+        volatile String lastWarning = "";
 
         private final Function<String, NodeList> nodes;
         private final HeartbeatResponder heartbeats;
         private final SecureRandom random = new SecureRandom();
 
         /** @param nodes by memberId */
-        Surroundings(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) {
+        SharedContext(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) {
             this.nodes = nodes;
             this.heartbeats = heartbeats;
         }
 
-        Surroundings(ServerOptions.Target target, HeartbeatResponder heartbeats) {
+        SharedContext(ServerOptions.Target target, HeartbeatResponder heartbeats) {
             this(_ -> nodes(target), heartbeats);
             if (target.connector().authorization().isPresent()) {
                 throw new CliFailure(
@@ -63,14 +63,14 @@ final class BenchAgent implements Crowd.Member {
             }
         }
 
-        private void line(String line) {
+        private void onStateLine(String line) {
             fenced.add(line.startsWith(MemberState.FENCED.word()) ? 1 : 0);
             removed.add(line.startsWith(MemberState.REMOVED.word()) ? 1 : 0);
         }
 
         @Override
         public void say(String text) {
-            lastRemark = text;
+            lastWarning = text;
         }
 
         @Override
@@ -93,30 +93,30 @@ final class BenchAgent implements Crowd.Member {
         }
     }
 
-    private final Surroundings around;
+    private final SharedContext context;
     private final StatusBoard board;
     private final long memberHash;
     private final Thread thread;
 
     /** Begins to join. */
-    BenchAgent(Surroundings around, BenchGroup group, String memberId) {
-        this.around = around;
-        NodeList nodes = around.nodes.apply(memberId);
+    BenchAgent(SharedContext context, BenchGroup group, String memberId) {
+        this.context = context;
+        NodeList nodes = context.nodes.apply(memberId);
         board = new StatusBoard(
-                new BenchSettings(group.name(), memberId, nodes.size()),
-                new AgentParts(Machine.UNKNOWN, around.random),
-                around::line,
-                around,
+                new BenchAgentSettings(group.name(), memberId, nodes.size()),
+                new AgentParts(Machine.UNKNOWN, context.random),
+                context::onStateLine,
+                context,
                 BootClock.system());
         memberHash = MemberHash.of(BenchGroup.NAMESPACE, group.name(), memberId);
         MemberAnswers answers = new MemberAnswers(memberHash, BootClock.system(), board);
-        around.heartbeats.add(memberHash, answers);
+        context.heartbeats.add(memberHash, answers);
         Addresses addresses = new Addresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
         GroupPath path = new GroupPath(BenchGroup.NAMESPACE, group.name(), memberId);
         Membership membership = new Membership(nodes, path, board, Map.of(), _ -> addresses, answers);
         thread = Thread.ofVirtual().start(() -> {
             try {
-                around.say(membership.live().message());
+                context.say(membership.live().message());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -124,7 +124,7 @@ final class BenchAgent implements Crowd.Member {
     }
 
     /** Waits until it has its lease and its stream. */
-    BenchAgent joined() throws InterruptedException {
+    BenchAgent awaitJoined() throws InterruptedException {
         await("join", BenchAgent::isServed);
         return this;
     }
@@ -146,11 +146,11 @@ final class BenchAgent implements Crowd.Member {
     }
 
     private void await(String what, Predicate<AgentState> condition) throws InterruptedException {
-        if (board.await(agent -> Optional.of(agent).filter(condition).map(_ -> true), LIMIT)
+        if (board.await(agent -> Optional.of(agent).filter(condition).map(_ -> true), TIMEOUT)
                 .isEmpty()) {
             throw new CliFailure(
                     ExitCode.ERROR,
-                    "an agent did not " + what + " in " + LIMIT.toMinutes() + " minutes. " + around.lastRemark);
+                    "an agent did not " + what + " in " + TIMEOUT.toMinutes() + " minutes. " + context.lastWarning);
         }
     }
 
@@ -161,12 +161,12 @@ final class BenchAgent implements Crowd.Member {
 
     @Override
     public void leave() throws InterruptedException {
-        leave(LIMIT);
+        leave(TIMEOUT);
     }
 
     void leave(Duration timeout) throws InterruptedException {
         board.tell(agent -> agent.life().stop(timeout));
-        boolean _ = thread.join(LIMIT);
-        around.heartbeats.remove(memberHash);
+        boolean _ = thread.join(TIMEOUT);
+        context.heartbeats.remove(memberHash);
     }
 }

@@ -40,7 +40,7 @@ final class BenchAgentsCommand implements Callable<Integer> {
     private static final int MAX_MEMBERS = 20_000;
 
     private static final int WARM_UP_MEMBERS = 200;
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Pattern BYTES_READ = Pattern.compile("rchar: (\\d+)");
 
     private final Invocation invocation;
@@ -75,17 +75,17 @@ final class BenchAgentsCommand implements Callable<Integer> {
         Map<String, Object> more = new LinkedHashMap<>();
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(servers.servers().getFirst())) {
-            BenchAgent.Surroundings around = new BenchAgent.Surroundings(servers, heartbeats);
-            BenchGroup group = BenchGroup.make(client, heartbeats.address(), BenchGroup.USUAL);
-            Crowd.Joiner joiner = withoutAgents
+            BenchAgent.SharedContext context = new BenchAgent.SharedContext(servers, heartbeats);
+            BenchGroup group = BenchGroup.create(client, heartbeats.address(), BenchGroup.DEFAULT_HEARTBEATS);
+            MemberPool.Joiner joiner = withoutAgents
                     ? id -> group.join(id, client, heartbeats.keys())
-                    : id -> new BenchAgent(around, group, id).joined();
-            Handovers handovers =
-                    new Handovers(client, BenchGroup.make(client, heartbeats.address(), BenchGroup.USUAL), around);
-            warmUp(new Crowd(Math.min(members, WARM_UP_MEMBERS), joiner));
+                    : id -> new BenchAgent(context, group, id).awaitJoined();
+            HandoverBenchmark handovers = new HandoverBenchmark(
+                    client, BenchGroup.create(client, heartbeats.address(), BenchGroup.DEFAULT_HEARTBEATS), context);
+            warmUp(new MemberPool(Math.min(members, WARM_UP_MEMBERS), joiner));
             results.add(handovers.measure("handover, quiet", after(options.measured())));
 
-            Crowd crowd = new Crowd(members, joiner);
+            MemberPool crowd = new MemberPool(members, joiner);
             more.put("residentMebibytesBefore", NodeMemory.residentMebibytes(invocation));
             OptionalLong bytesBefore = bytesRead();
             results.add(crowd.join());
@@ -97,7 +97,7 @@ final class BenchAgentsCommand implements Callable<Integer> {
                 err.println("holding " + members + " members of " + group.name() + ", who joined in "
                         + results.getLast().seconds() + " s");
                 double gapSeconds = hold(crowd);
-                err.println("held them: " + around.fenced.sum() + " were fenced, and streams were missing for at most "
+                err.println("held them: " + context.fenced.sum() + " were fenced, and streams were missing for at most "
                         + gapSeconds + " s");
                 more.put("longestSecondsWithoutAllStreams", gapSeconds);
             }
@@ -106,15 +106,15 @@ final class BenchAgentsCommand implements Callable<Integer> {
             BenchResult during = handovers.measure("handover, in the roll-out", rollOut::isDone);
             results.addAll(List.of(rollOut.get(), during, crowd.leave()));
             handovers.end();
-            more.put("fenced", around.fenced.sum());
-            more.put("removed", around.removed.sum());
+            more.put("fenced", context.fenced.sum());
+            more.put("removed", context.removed.sum());
             more.values().removeIf(Map.of()::equals);
             options.show(invocation, results, more);
-            return around.fenced.sum() + around.removed.sum() == 0 ? ExitCode.OK : ExitCode.ERROR;
+            return context.fenced.sum() + context.removed.sum() == 0 ? ExitCode.OK : ExitCode.ERROR;
         }
     }
 
-    private void warmUp(Crowd crowd) throws InterruptedException {
+    private void warmUp(MemberPool crowd) throws InterruptedException {
         crowd.join();
         for (BooleanSupplier isOver = after(options.warmUp()); !isOver.getAsBoolean(); ) {
             crowd.rollOut();
@@ -123,13 +123,13 @@ final class BenchAgentsCommand implements Callable<Integer> {
     }
 
     /** Returns the longest time in which some member had no stream, in seconds. */
-    private double hold(Crowd crowd) throws InterruptedException {
+    private double hold(MemberPool crowd) throws InterruptedException {
         long longestNanos = 0;
         long completeNanos = System.nanoTime();
         for (BooleanSupplier isOver = after(Duration.ofSeconds(holdSeconds)); !isOver.getAsBoolean(); ) {
-            Thread.sleep(LOOK_INTERVAL);
+            Thread.sleep(POLL_INTERVAL);
             if (crowd.lacksStreams()) {
-                longestNanos = Math.max(longestNanos, System.nanoTime() + LOOK_INTERVAL.toNanos() - completeNanos);
+                longestNanos = Math.max(longestNanos, System.nanoTime() + POLL_INTERVAL.toNanos() - completeNanos);
             } else {
                 completeNanos = System.nanoTime();
             }

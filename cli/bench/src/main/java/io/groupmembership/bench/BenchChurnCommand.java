@@ -47,7 +47,7 @@ final class BenchChurnCommand implements Callable<Integer> {
     private int clients = 256;
 
     @Option(names = "--limit", paramLabel = "SECONDS", description = "The time limit (default 86400).")
-    private long limitSeconds = 86_400;
+    private long timeoutSeconds = 86_400;
 
     @Option(names = "--every", paramLabel = "SECONDS", description = "How often to measure the disk (default 1).")
     private int everySeconds = 1;
@@ -78,9 +78,9 @@ final class BenchChurnCommand implements Callable<Integer> {
                 .toList();
         ServerOptions.Target servers = options.target(invocation);
         ApiClient client = options.client(invocation);
-        BenchGroup group = BenchGroup.make(client, "127.0.0.1:9");
-        Churn churn = new Churn(group, Math.max(2, changes));
-        DiskCurve curve = new DiskCurve();
+        BenchGroup group = BenchGroup.create(client, "127.0.0.1:9");
+        ChurnWorkload churn = new ChurnWorkload(group, Math.max(2, changes));
+        DiskUsageSeries curve = new DiskUsageSeries();
         long beganNanos = System.nanoTime();
         BenchResult result;
         try (ScheduledExecutorService sampler =
@@ -90,8 +90,12 @@ final class BenchChurnCommand implements Callable<Integer> {
                     0,
                     Math.max(1, everySeconds),
                     TimeUnit.SECONDS);
-            result = new ClosedLoop(servers, Math.max(1, clients))
-                    .run("joins and leaves", Duration.ZERO, Duration.ofSeconds(Math.max(1, limitSeconds)), churn::work);
+            result = new ClosedLoopLoad(servers, Math.max(1, clients))
+                    .run(
+                            "joins and leaves",
+                            Duration.ZERO,
+                            Duration.ofSeconds(Math.max(1, timeoutSeconds)),
+                            churn::work);
             sampler.shutdownNow();
         }
         curve.add(sample(beganNanos, churn, directory, nodeIds));
@@ -105,26 +109,29 @@ final class BenchChurnCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static DiskCurve.Sample sample(
-            long beganNanos, Churn churn, ClusterDirectory directory, List<String> nodeIds) {
+    private static DiskUsageSeries.Sample sample(
+            long beganNanos, ChurnWorkload churn, ClusterDirectory directory, List<String> nodeIds) {
         List<Long> bytes = new ArrayList<>();
         try {
             for (String nodeId : nodeIds) {
-                bytes.add(DiskCurve.bytes(directory.nodeDirectory(nodeId)));
+                bytes.add(DiskUsageSeries.bytes(directory.nodeDirectory(nodeId)));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new DiskCurve.Sample((System.nanoTime() - beganNanos) / 1e9, churn.done(), bytes);
+        return new DiskUsageSeries.Sample((System.nanoTime() - beganNanos) / 1e9, churn.done(), bytes);
     }
 
-    private static Map<String, Object> figures(DiskCurve curve, Churn churn) {
-        List<DiskCurve.Sample> samples = curve.samples();
-        long most = samples.stream().mapToLong(DiskCurve.Sample::most).max().orElse(0);
+    private static Map<String, Object> figures(DiskUsageSeries curve, ChurnWorkload churn) {
+        List<DiskUsageSeries.Sample> samples = curve.samples();
+        long maxBytes = samples.stream()
+                .mapToLong(DiskUsageSeries.Sample::maxBytes)
+                .max()
+                .orElse(0);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("changes", String.valueOf(churn.done()));
-        figures.put("mebibytesAtMost", mebibytes(most));
-        figures.put("mebibytesAtTheEnd", mebibytes(samples.getLast().most()));
+        figures.put("mebibytesAtMost", mebibytes(maxBytes));
+        figures.put("mebibytesAtTheEnd", mebibytes(samples.getLast().maxBytes()));
         return figures;
     }
 

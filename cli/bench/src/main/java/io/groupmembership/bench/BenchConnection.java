@@ -11,8 +11,8 @@ import java.util.Arrays;
 
 /** A persistent connection for one request after the other. Not thread-safe. */
 final class BenchConnection implements AutoCloseable {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
-    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final Socket socket;
     private final byte[] input = new byte[16 * 1024];
@@ -21,7 +21,7 @@ final class BenchConnection implements AutoCloseable {
     private int bodyLength;
 
     BenchConnection(Connector connector, URI server) throws IOException {
-        socket = connector.socket(server, CONNECT_LIMIT, READ_LIMIT);
+        socket = connector.socket(server, CONNECT_TIMEOUT, READ_TIMEOUT);
     }
 
     /**
@@ -70,8 +70,8 @@ final class BenchConnection implements AutoCloseable {
     }
 
     /** Stores the keys of members in the body of the last response. */
-    void learn(MemberKeys keys) {
-        keys.learn(body, bodyLength);
+    void extractKeys(MemberKeys keys) {
+        keys.extractKeys(body, bodyLength);
     }
 
     /** The body of the last response as text. */

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 final class BenchFillCommand implements Callable<Integer> {
     private static final int CLIENTS = 8;
     private static final int BATCH = 250;
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Invocation invocation;
 
@@ -58,13 +58,15 @@ final class BenchFillCommand implements Callable<Integer> {
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(servers.servers().getFirst())) {
             ApiClient client = options.client(invocation);
-            BenchGroup group = BenchGroup.make(
-                    client, heartbeats.address(), defaultHeartbeats ? BenchGroup.USUAL : BenchGroup.PATIENT);
+            BenchGroup group = BenchGroup.create(
+                    client,
+                    heartbeats.address(),
+                    defaultHeartbeats ? BenchGroup.DEFAULT_HEARTBEATS : BenchGroup.SLOW_HEARTBEATS);
             more.put("group", group.name());
             more.put("residentMebibytesBefore", NodeMemory.residentMebibytes(invocation));
-            Joins joins = Joins.once(group, heartbeats.keys(), rounded);
-            BenchResult result = new ClosedLoop(servers, CLIENTS)
-                    .run("joins, " + BATCH + " a batch", Duration.ZERO, LIMIT, s -> joins.batched(s, BATCH));
+            JoinWorkload joins = JoinWorkload.once(group, heartbeats.keys(), rounded);
+            BenchResult result = new ClosedLoopLoad(servers, CLIENTS)
+                    .run("joins, " + BATCH + " a batch", Duration.ZERO, TIMEOUT, s -> joins.batched(s, BATCH));
             more.put("residentMebibytesAfter", NodeMemory.residentMebibytes(invocation));
             int inView = group.view(client).members().size();
             more.put("membersInView", inView);

@@ -1,8 +1,8 @@
 package io.groupmembership.bench;
 
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.Limits;
@@ -26,25 +26,25 @@ import java.util.stream.Stream;
  *
  * @param name {@code bench-} and random letters
  * @param heartbeatAddress where nodes send its members' heartbeats
- * @param identity the header line that identifies this caller, if there is one
+ * @param authHeaders the header line that identifies this caller, if there is one
  */
-record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
-    static final Policy PATIENT = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
+record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders) {
+    static final Policy SLOW_HEARTBEATS = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
 
     /** The default heartbeats, to measure those. */
-    static final Policy USUAL = new Policy(null, null, Limits.MAX_MEMBERS);
+    static final Policy DEFAULT_HEARTBEATS = new Policy(null, null, Limits.MAX_MEMBERS);
 
     /** The most ended members that nodes accept in one request. */
-    private static final int ENDED_AT_ONCE = 1_000;
+    private static final int MAX_EVIDENCE_BATCH = 1_000;
 
     static final String NAMESPACE = "default";
 
     /** Sets the group's policy; the first join creates the group. */
-    static BenchGroup make(ApiClient client, String heartbeatAddress) {
-        return make(client, heartbeatAddress, PATIENT);
+    static BenchGroup create(ApiClient client, String heartbeatAddress) {
+        return create(client, heartbeatAddress, SLOW_HEARTBEATS);
     }
 
-    static BenchGroup make(ApiClient client, String heartbeatAddress, Policy policy) {
+    static BenchGroup create(ApiClient client, String heartbeatAddress, Policy policy) {
         String name = "bench-"
                 + Long.toString(ThreadLocalRandom.current().nextLong(1L << 40), 36)
                         .toLowerCase(Locale.ROOT);
@@ -54,7 +54,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
                 client.connector().authorization().stream()
                         .map(value -> "Authorization: " + value)
                         .toList());
-        group.put(policy, client);
+        group.putPolicy(policy, client);
         return group;
     }
 
@@ -62,27 +62,28 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
      * Removes all members by reporting that their processes have ended. Otherwise, their leases of ten minutes would
      * have to run out first.
      */
-    void empty(ApiClient client) {
+    void removeAllMembers(ApiClient client) {
         List<EvidenceRequest.Ended> ended = new ArrayList<>();
         for (Member member : view(client).members()) {
             ended.add(new EvidenceRequest.Ended(member.memberId(), member.incarnation(), false, "the load test ended"));
-            if (ended.size() == ENDED_AT_ONCE) {
-                give(ended, client);
+            if (ended.size() == MAX_EVIDENCE_BATCH) {
+                sendEvidence(ended, client);
             }
         }
-        give(ended, client);
+        sendEvidence(ended, client);
     }
 
-    private void give(List<EvidenceRequest.Ended> ended, ApiClient client) {
+    private void sendEvidence(List<EvidenceRequest.Ended> ended, ApiClient client) {
         if (!ended.isEmpty()) {
             EvidenceRequest evidence = new EvidenceRequest("gm-bench", List.copyOf(ended));
-            Refusal.orAnswer(client.send(Request.write("POST", path() + "/evidence", Json.write(evidence))));
+            ApiErrors.requireSuccess(client.send(Request.write("POST", path() + "/evidence", Json.write(evidence))));
             ended.clear();
         }
     }
 
-    private void put(Policy policy, ApiClient client) {
-        Refusal.orAnswer(client.send(Request.write("PUT", ApiPath.policy(NAMESPACE, name), Json.write(policy))));
+    private void putPolicy(Policy policy, ApiClient client) {
+        ApiErrors.requireSuccess(
+                client.send(Request.write("PUT", ApiPath.policy(NAMESPACE, name), Json.write(policy))));
     }
 
     String path() {
@@ -95,11 +96,12 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
 
     /** Reads the view, linearizably. */
     View view(ApiClient client) {
-        return Json.read(Refusal.orAnswer(client.send(Request.get(path()))).body(), View.class);
+        return Json.read(
+                ApiErrors.requireSuccess(client.send(Request.get(path()))).body(), View.class);
     }
 
     /** Joins a member without an agent. */
-    Crowd.Member join(String memberId, ApiClient client, MemberKeys keys) {
+    MemberPool.Member join(String memberId, ApiClient client, MemberKeys keys) {
         JoinRequest join = new JoinRequest(
                 memberId,
                 "127.0.0.1:9",
@@ -109,12 +111,13 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
                 null,
                 null,
                 null);
-        byte[] answer = Refusal.orAnswer(client.send(Request.write("POST", path() + "/members", Json.write(join))))
+        byte[] answer = ApiErrors.requireSuccess(
+                        client.send(Request.write("POST", path() + "/members", Json.write(join))))
                 .body();
-        keys.learn(answer, answer.length);
+        keys.extractKeys(answer, answer.length);
         String own = ApiPath.member(NAMESPACE, name, memberId) + "?incarnation="
                 + Json.read(answer, JoinResponse.class).incarnation();
-        return () -> Refusal.orAnswer(client.send(Request.write("DELETE", own, null)));
+        return () -> ApiErrors.requireSuccess(client.send(Request.write("DELETE", own, null)));
     }
 
     /** One join; its slots are the request's number (in the idempotency key) and the member's number, twice. */
@@ -127,13 +130,17 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
     RequestTemplate plainJoin(URI server) {
         String body =
                 "{\"memberId\":\"m" + RequestTemplate.slot() + "\",\"address\":\"127.0.0.1:9\",\"heartbeat\":\"tcp\"}";
-        return RequestTemplate.of("POST", pathAt(server) + "/members", server.getAuthority(), identity, body);
+        return RequestTemplate.of("POST", pathAt(server) + "/members", server.getAuthority(), authHeaders, body);
     }
 
     /** The removal of such a member. */
     RequestTemplate leave(URI server) {
         return RequestTemplate.of(
-                "DELETE", pathAt(server) + "/members/m" + RequestTemplate.slot(), server.getAuthority(), identity, "");
+                "DELETE",
+                pathAt(server) + "/members/m" + RequestTemplate.slot(),
+                server.getAuthority(),
+                authHeaders,
+                "");
     }
 
     /** Many joins; after the request's number, two slots for each member. */
@@ -145,7 +152,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
 
     /** A linearizable read of the view. */
     RequestTemplate read(URI server) {
-        return RequestTemplate.of("GET", pathAt(server), server.getAuthority(), identity, "");
+        return RequestTemplate.of("GET", pathAt(server), server.getAuthority(), authHeaders, "");
     }
 
     /** A stream of the group's changes. */
@@ -159,7 +166,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> identity) {
     }
 
     private List<String> with(String header) {
-        return Stream.concat(Stream.of(header), identity.stream()).toList();
+        return Stream.concat(Stream.of(header), authHeaders.stream()).toList();
     }
 
     private static String idempotencyKey() {

@@ -4,7 +4,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.show.Plural;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,10 +59,10 @@ final class BenchJoinsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return rate.isPresent() ? atRate(Math.clamp(rate.get(), 1, 100_000)) : asFastAsTheyGo();
+        return rate.isPresent() ? atRate(Math.clamp(rate.get(), 1, 100_000)) : atFullSpeed();
     }
 
-    private int asFastAsTheyGo() throws IOException, InterruptedException {
+    private int atFullSpeed() throws IOException, InterruptedException {
         List<BenchResult> results = new ArrayList<>();
         for (int count : clients) {
             results.add(measure("single joins", count, 1));
@@ -76,7 +76,7 @@ final class BenchJoinsCommand implements Callable<Integer> {
 
     /** Warms up in a separate group, so that it does not use up the members of the measured one. */
     private BenchResult measure(String name, int count, int size) throws IOException, InterruptedException {
-        invocation.err().print(name + ", " + Count.of(count, "client"));
+        invocation.err().print(name + ", " + Plural.of(count, "client"));
         invocation.err().flush();
         ServerOptions.Target servers = options.target(invocation);
         ApiClient client = options.client(invocation);
@@ -85,26 +85,26 @@ final class BenchJoinsCommand implements Callable<Integer> {
         BenchResult result;
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(servers.servers().getFirst())) {
-            warming = BenchGroup.make(client, heartbeats.address());
-            Joins endless = Joins.endless(warming, heartbeats.keys(), WARM_UP_MEMBERS);
-            new ClosedLoop(servers, count).run(name, Duration.ZERO, options.warmUp(), work(endless, size));
-            measured = BenchGroup.make(client, heartbeats.address());
-            Joins once = Joins.once(measured, heartbeats.keys(), maxJoins);
-            result = new ClosedLoop(servers, count).run(name, Duration.ZERO, options.measured(), work(once, size));
+            warming = BenchGroup.create(client, heartbeats.address());
+            JoinWorkload endless = JoinWorkload.endless(warming, heartbeats.keys(), WARM_UP_MEMBERS);
+            new ClosedLoopLoad(servers, count).run(name, Duration.ZERO, options.warmUp(), work(endless, size));
+            measured = BenchGroup.create(client, heartbeats.address());
+            JoinWorkload once = JoinWorkload.once(measured, heartbeats.keys(), maxJoins);
+            result = new ClosedLoopLoad(servers, count).run(name, Duration.ZERO, options.measured(), work(once, size));
         }
         invocation.err().println(": " + Math.round(result.perSecond()) + " a second");
-        empty(warming, client);
-        empty(measured, client);
+        cleanUp(warming, client);
+        cleanUp(measured, client);
         return result;
     }
 
-    private void empty(BenchGroup group, ApiClient client) {
+    private void cleanUp(BenchGroup group, ApiClient client) {
         if (!keep) {
-            group.empty(client);
+            group.removeAllMembers(client);
         }
     }
 
-    private static ClosedLoop.WorkFactory work(Joins joins, int size) {
+    private static ClosedLoopLoad.WorkFactory work(JoinWorkload joins, int size) {
         return size == 1 ? joins::single : server -> joins.batched(server, size);
     }
 
@@ -112,11 +112,11 @@ final class BenchJoinsCommand implements Callable<Integer> {
         ServerOptions.Target servers = options.target(invocation);
         ApiClient client = options.client(invocation);
         BenchGroup group;
-        OpenLoop.Verdict verdict;
+        OpenLoopLoad.Verdict verdict;
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(servers.servers().getFirst())) {
-            group = BenchGroup.make(client, heartbeats.address());
-            OpenLoop loop = new OpenLoop(servers, group, heartbeats.keys());
+            group = BenchGroup.create(client, heartbeats.address());
+            OpenLoopLoad loop = new OpenLoopLoad(servers, group, heartbeats.keys());
             invocation.err().println("joining " + perSecond + " members a second to " + group.name());
             BenchResult result = loop.run(perSecond, options.measured());
             verdict = loop.verify(group.view(client));
@@ -125,7 +125,7 @@ final class BenchJoinsCommand implements Callable<Integer> {
         if (!verdict.isGood()) {
             invocation.err().println("error: the view does not contain every acknowledged join exactly once");
         }
-        empty(group, client);
+        cleanUp(group, client);
         return verdict.isGood() ? ExitCode.OK : ExitCode.ERROR;
     }
 }

@@ -4,7 +4,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.show.Plural;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(name = "reads", description = "Measure linearizable reads of a group of ten.")
 final class BenchReadsCommand implements Callable<Integer> {
     private static final int MEMBERS = 10;
-    private static final Duration SET_UP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration SET_UP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Invocation invocation;
 
@@ -43,17 +43,17 @@ final class BenchReadsCommand implements Callable<Integer> {
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(servers.servers().getFirst())) {
             ApiClient client = options.client(invocation);
-            BenchGroup group = BenchGroup.make(client, heartbeats.address());
-            Joins joins = Joins.once(group, heartbeats.keys(), MEMBERS);
-            new ClosedLoop(servers, 1).run("joins", Duration.ZERO, SET_UP_LIMIT, joins::single);
+            BenchGroup group = BenchGroup.create(client, heartbeats.address());
+            JoinWorkload joins = JoinWorkload.once(group, heartbeats.keys(), MEMBERS);
+            new ClosedLoopLoad(servers, 1).run("joins", Duration.ZERO, SET_UP_TIMEOUT, joins::single);
             List<BenchResult> results = new ArrayList<>();
             for (int count : clients) {
-                invocation.err().println("measuring reads, " + Count.of(count, "client"));
-                results.add(new ClosedLoop(servers, count)
-                        .run("reads", options.warmUp(), options.measured(), s -> Joins.reading(group, s)));
+                invocation.err().println("measuring reads, " + Plural.of(count, "client"));
+                results.add(new ClosedLoopLoad(servers, count)
+                        .run("reads", options.warmUp(), options.measured(), s -> JoinWorkload.reading(group, s)));
             }
             options.show(invocation, results, Map.of());
-            group.empty(client);
+            group.removeAllMembers(client);
         }
         return ExitCode.OK;
     }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 /** Measures how long a change takes to reach every watcher. */
 @Command(name = "watch", description = "Measure the time from a join to its event at every watcher.")
 final class BenchWatchCommand implements Callable<Integer> {
-    private static final Duration SNAPSHOT_LIMIT = Duration.ofSeconds(60);
-    private static final Duration EVENT_LIMIT = Duration.ofSeconds(10);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
     private static final int WARM_UP_JOINS = 3;
 
     private final Invocation invocation;
@@ -110,10 +110,10 @@ final class BenchWatchCommand implements Callable<Integer> {
     private FanOut measure(ApiClient client, HeartbeatResponder heartbeats, int count)
             throws IOException, InterruptedException {
         ServerOptions.Target servers = options.target(invocation);
-        BenchGroup group = BenchGroup.make(client, heartbeats.address());
-        Joins work = Joins.once(group, heartbeats.keys(), 1L + WARM_UP_JOINS + joins);
+        BenchGroup group = BenchGroup.create(client, heartbeats.address());
+        JoinWorkload work = JoinWorkload.once(group, heartbeats.keys(), 1L + WARM_UP_JOINS + joins);
         URI server = servers.servers().getFirst();
-        ClosedLoop.Work joining = work.single(server);
+        ClosedLoopLoad.Work joining = work.single(server);
         Histogram sent = BenchResult.histogram();
         Histogram acked = BenchResult.histogram();
         long lost = 0;
@@ -121,8 +121,8 @@ final class BenchWatchCommand implements Callable<Integer> {
         try (BenchConnection connection = new BenchConnection(servers.connector(), server)) {
             join(connection, joining);
             long openNanos = System.nanoTime();
-            try (WatchFan fan = WatchFan.open(servers, group, count)) {
-                int first = fan.awaitAll(SNAPSHOT_LIMIT).length;
+            try (WatcherPool fan = WatcherPool.open(servers, group, count)) {
+                int first = fan.awaitAll(SNAPSHOT_TIMEOUT).length;
                 openSeconds = Math.round((System.nanoTime() - openNanos) / 1e7) / 100.0;
                 if (first < count) {
                     throw new CliFailure(
@@ -135,7 +135,7 @@ final class BenchWatchCommand implements Callable<Integer> {
                     long sentNanos = System.nanoTime();
                     join(connection, joining);
                     long ackedNanos = System.nanoTime();
-                    long[] arrivals = fan.awaitAll(EVENT_LIMIT);
+                    long[] arrivals = fan.awaitAll(EVENT_TIMEOUT);
                     if (i >= WARM_UP_JOINS) {
                         lost += count - arrivals.length;
                         for (long arrival : arrivals) {
@@ -146,7 +146,7 @@ final class BenchWatchCommand implements Callable<Integer> {
                 }
             }
         }
-        group.empty(client);
+        group.removeAllMembers(client);
         return new FanOut(
                 count,
                 joins,
@@ -161,7 +161,7 @@ final class BenchWatchCommand implements Callable<Integer> {
                 BenchResult.millis(acked.getMaxValue()));
     }
 
-    private static void join(BenchConnection connection, ClosedLoop.Work joining) throws IOException {
+    private static void join(BenchConnection connection, ClosedLoopLoad.Work joining) throws IOException {
         byte[] request = joining.next();
         int status = request == null ? 0 : connection.exchange(request);
         if (joining.acknowledged(status, connection) == 0) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeartbeatResponder implements AutoCloseable {
     /** Waking up for each ping would take processor time from the nodes, which real members on other machines don't. */
-    private static final long GATHERING_NANOS = 1_000_000;
+    private static final long LINGER_NANOS = 1_000_000;
 
     private final DatagramChannel channel;
     private final Selector selector = Selector.open();
@@ -89,15 +89,15 @@ final class HeartbeatResponder implements AutoCloseable {
         earlyPings.remove(memberHash);
     }
 
-    private void pass(MemberAnswers agent, Datagram asked, SocketAddress node) {
-        if (agent.isEarly(asked)) {
+    private void deliver(MemberAnswers agent, Datagram received, SocketAddress node) {
+        if (agent.isEarly(received)) {
             Datagram kept = new Datagram();
-            kept.toReceive().put(asked.toSend());
-            earlyPings.put(asked.memberHash(), () -> pass(agent, kept, node));
+            kept.toReceive().put(received.toSend());
+            earlyPings.put(received.memberHash(), () -> deliver(agent, kept, node));
         }
         Datagram answer = new Datagram();
         try {
-            if (agent.receiveByUdp(asked, answer, node)) {
+            if (agent.receiveByUdp(received, answer, node)) {
                 channel.send(answer.toSend(), node);
             }
         } catch (IOException e) {
@@ -108,26 +108,26 @@ final class HeartbeatResponder implements AutoCloseable {
     private void answer() {
         BootClock clock = BootClock.system();
         DatagramSeal seal = new DatagramSeal();
-        Datagram asked = new Datagram();
+        Datagram received = new Datagram();
         Datagram answer = new Datagram();
         long answers = 0;
         while (true) {
             try {
-                SocketAddress node = channel.receive(asked.toReceive());
+                SocketAddress node = channel.receive(received.toReceive());
                 if (node == null) {
-                    LockSupport.parkNanos(GATHERING_NANOS);
+                    LockSupport.parkNanos(LINGER_NANOS);
                     selector.select(_ -> {});
                     continue;
                 }
-                MemberAnswers agent = asked.isWellFormed() ? agents.get(asked.memberHash()) : null;
+                MemberAnswers agent = received.isWellFormed() ? agents.get(received.memberHash()) : null;
                 if (agent != null) {
-                    pass(agent, asked, node);
+                    deliver(agent, received, node);
                     continue;
                 }
-                HeartbeatKey key = keyOf(asked);
-                if (key != null && seal.isAuthentic(asked, key)) {
+                HeartbeatKey key = keyOf(received);
+                if (key != null && seal.isAuthentic(received, key)) {
                     answers++;
-                    answer.beAnswerTo(asked, answers, clock.nanos());
+                    answer.beAnswerTo(received, answers, clock.nanos());
                     seal.seal(answer, key);
                     channel.send(answer.toSend(), node);
                 }
@@ -140,12 +140,13 @@ final class HeartbeatResponder implements AutoCloseable {
     }
 
     /** The key of the member that a ping or probe is for; null if it must not be answered. */
-    private @Nullable HeartbeatKey keyOf(Datagram asked) {
-        if (!asked.isWellFormed() || (asked.type() != DatagramType.PING && asked.type() != DatagramType.PROBE)) {
+    private @Nullable HeartbeatKey keyOf(Datagram received) {
+        if (!received.isWellFormed()
+                || (received.type() != DatagramType.PING && received.type() != DatagramType.PROBE)) {
             return null;
         }
-        HeartbeatKey key = keys.find(asked.incarnation());
-        return key != null && key.id() == asked.keyId() ? key : null;
+        HeartbeatKey key = keys.find(received.incarnation());
+        return key != null && key.id() == received.keyId() ? key : null;
     }
 
     @Override

@@ -32,7 +32,7 @@ final class MemberKeys {
      *
      * @param body only the first {@code length} bytes are used
      */
-    void learn(byte[] body, int length) {
+    void extractKeys(byte[] body, int length) {
         long incarnation = 0;
         int at = 0;
         while (true) {
@@ -44,7 +44,7 @@ final class MemberKeys {
                 at = quote + INCARNATION.length;
                 incarnation = number(body, at, length);
             } else if (isAt(body, quote, length, KEY_ID)) {
-                at = learnKey(incarnation, body, quote + KEY_ID.length, length);
+                at = extractKey(incarnation, body, quote + KEY_ID.length, length);
             } else {
                 at = quote + 1;
             }
@@ -52,7 +52,7 @@ final class MemberKeys {
     }
 
     /** @param at the position of the key's id; returns where to continue */
-    private int learnKey(long incarnation, byte[] body, int at, int length) {
+    private int extractKey(long incarnation, byte[] body, int at, int length) {
         long keyId = number(body, at, length);
         int key = at;
         while (key < length && body[key] != '"' && body[key] != '}') {

@@ -2,7 +2,7 @@ package io.groupmembership.bench;
 
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.local.ClusterDirectory;
-import io.groupmembership.cli.local.UpFile;
+import io.groupmembership.cli.local.UpPidFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class NodeMemory {
     static Map<String, Long> residentMebibytes(Invocation invocation) {
         Map<String, Long> resident = new LinkedHashMap<>();
         Path upFile = new ClusterDirectory(invocation.defaultDataDirectory()).upFile();
-        UpFile.read(upFile)
+        UpPidFile.read(upFile)
                 .ifPresent(up -> up.nodes()
                         .keySet()
                         .forEach(nodeId -> up.node(nodeId).ifPresent(process -> put(resident, nodeId, process.pid()))));

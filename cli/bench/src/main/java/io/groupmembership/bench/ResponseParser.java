@@ -15,7 +15,7 @@ final class ResponseParser {
         void accept(byte[] bytes, int offset, int length);
     }
 
-    private static final int LARGEST_HEAD_BYTES = 16 * 1024;
+    private static final int MAX_HEAD_BYTES = 16 * 1024;
 
     private enum State {
         HEAD,
@@ -88,8 +88,8 @@ final class ResponseParser {
 
     private int head(byte[] bytes, int at) throws IOException {
         if (headLength == head.length) {
-            if (headLength >= LARGEST_HEAD_BYTES) {
-                throw new IOException("the head of a response is longer than " + LARGEST_HEAD_BYTES + " bytes");
+            if (headLength >= MAX_HEAD_BYTES) {
+                throw new IOException("the head of a response is longer than " + MAX_HEAD_BYTES + " bytes");
             }
             head = java.util.Arrays.copyOf(head, head.length * 2);
         }

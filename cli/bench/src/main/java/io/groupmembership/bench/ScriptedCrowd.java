@@ -45,12 +45,12 @@ public final class ScriptedCrowd {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Queue<BenchAgent> members = new ArrayDeque<>();
     private final LongAdder joined = new LongAdder();
-    private final BenchAgent.Surroundings around;
+    private final BenchAgent.SharedContext context;
     private final String heartbeatAddress;
     private int started;
 
     private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) throws IOException {
-        around = new BenchAgent.Surroundings(nodes, heartbeats);
+        context = new BenchAgent.SharedContext(nodes, heartbeats);
         heartbeatAddress = heartbeats.address();
     }
 
@@ -96,12 +96,12 @@ public final class ScriptedCrowd {
         }
         callers.acquire(CALLERS);
         return joined.sum() + " "
-                + members.stream().filter(BenchAgent::lacksLeaseOrStream).count() + " " + around.fenced.sum();
+                + members.stream().filter(BenchAgent::lacksLeaseOrStream).count() + " " + context.fenced.sum();
     }
 
     private void start(Semaphore callers) {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
-        BenchAgent agent = new BenchAgent(around, group, BenchGroup.memberId(started++));
+        BenchAgent agent = new BenchAgent(context, group, BenchGroup.memberId(started++));
         members.add(agent);
         boolean sleeps = members.size() > MAX_AWAKE;
         if (members.size() == MAX_AWAKE + 1) {
@@ -109,7 +109,7 @@ public final class ScriptedCrowd {
         }
         var _ = threads.submit(() -> {
             try {
-                agent.joined();
+                agent.awaitJoined();
                 if (sleeps) {
                     agent.sleepWhileIdle();
                 }

@@ -41,7 +41,7 @@ final class HeartbeatResponderTest {
         try (HeartbeatResponder responder = new HeartbeatResponder(URI.create("http://127.0.0.1:7701"));
                 DatagramChannel node = DatagramChannel.open()) {
             // Given
-            responder.keys().learn(batch(2), batch(2).length);
+            responder.keys().extractKeys(batch(2), batch(2).length);
             node.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             node.connect(new InetSocketAddress(
                     InetAddress.getLoopbackAddress(),
@@ -76,10 +76,10 @@ final class HeartbeatResponderTest {
     void keysAreFoundInTheAnswersToBatchesAndToSingleJoins() {
         MemberKeys keys = new MemberKeys();
         byte[] batch = batch(1_000);
-        keys.learn(batch, batch.length);
+        keys.extractKeys(batch, batch.length);
         assertThat(keys.size()).isEqualTo(1_000);
         byte[] single = Json.write(join(FIRST + 5_000));
-        keys.learn(single, single.length);
+        keys.extractKeys(single, single.length);
         assertThat(keys.size()).isEqualTo(1_001);
         for (long incarnation : List.of(FIRST, FIRST + 999, FIRST + 5_000)) {
             HeartbeatKey key = keys.find(incarnation);
@@ -100,7 +100,7 @@ final class HeartbeatResponderTest {
                 "{\"incarnation\":7,\"heartbeat\":{\"keyId\":1,\"key\":\"cut",
                 "{\"keyId\":1,\"key\":\"" + "A".repeat(43) + "=\"}")) {
             byte[] bytes = body.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
-            keys.learn(bytes, bytes.length);
+            keys.extractKeys(bytes, bytes.length);
         }
         assertThat(keys.size()).isZero();
     }
@@ -112,7 +112,7 @@ final class HeartbeatResponderTest {
                  {"memberId":"a","address":"h:1","incarnation":17,"monitor":"node-1","fenced":true,"metadata":{}}]}""";
         try (CannedServer server = CannedServer.json(200, view)) {
             new BenchGroup("bench-x", "127.0.0.1:5", List.of())
-                    .empty(new io.groupmembership.cli.http.ApiClient(
+                    .removeAllMembers(new io.groupmembership.cli.http.ApiClient(
                             List.of(URI.create(server.url())), java.time.Duration.ofSeconds(10)));
             assertThat(server.seen()).extracting(CannedServer.Seen::method).containsExactly("GET", "POST");
             assertThat(server.seen().get(1).uri()).isEqualTo("/v1/namespaces/default/groups/bench-x/evidence");

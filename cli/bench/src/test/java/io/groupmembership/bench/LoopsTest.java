@@ -30,8 +30,8 @@ final class LoopsTest {
             CannedServer.send(exchange, number == 3 ? 503 : 201, "application/json", joined(number));
         })) {
             MemberKeys keys = new MemberKeys();
-            Joins joins = Joins.once(GROUP, keys, 20);
-            BenchResult result = new ClosedLoop(target(server), 2)
+            JoinWorkload joins = JoinWorkload.once(GROUP, keys, 20);
+            BenchResult result = new ClosedLoopLoad(target(server), 2)
                     .run("joins", Duration.ZERO, Duration.ofSeconds(20), joins::single);
             assertThat(result.done()).isEqualTo(20);
             assertThat(result.retries()).isEqualTo(1);
@@ -48,7 +48,7 @@ final class LoopsTest {
                 CannedServer.send(exchange, 201, "application/json", joined(incarnations.incrementAndGet())))) {
             // Given
             MemberKeys keys = new MemberKeys();
-            OpenLoop loop = new OpenLoop(target(server), GROUP, keys);
+            OpenLoopLoad loop = new OpenLoopLoad(target(server), GROUP, keys);
             BenchResult result = loop.run(20, Duration.ofSeconds(1));
             assertThat(result.done()).isEqualTo(20);
             assertThat(keys.size()).isEqualTo(20);
@@ -74,7 +74,7 @@ final class LoopsTest {
     void everyWatcherIsCountedWhenItsEventArrives() throws Exception {
         try (CannedServer server = new CannedServer(exchange ->
                         CannedServer.send(exchange, 200, "text/event-stream", "id: 1\nevent: snapshot\ndata: {}\n\n"));
-                WatchFan fan = WatchFan.open(target(server), GROUP, 50)) {
+                WatcherPool fan = WatcherPool.open(target(server), GROUP, 50)) {
             assertThat(fan.awaitAll(Duration.ofSeconds(20))).hasSize(50).isSorted();
             assertThat(fan.broken()).isZero();
         }

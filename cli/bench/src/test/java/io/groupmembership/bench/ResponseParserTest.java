@@ -79,7 +79,7 @@ final class ResponseParserTest {
     void eventIdsAreTheSameHoweverTheirBytesArrive(
             @ForAll @Size(max = 60) List<@IntRange(min = 1, max = 15) Integer> pieces) {
         List<Long> ids = new ArrayList<>();
-        EventIds events = new EventIds(ids::add);
+        EventIdParser events = new EventIdParser(ids::add);
         String stream = """
                 id: 3
                 event: snapshot

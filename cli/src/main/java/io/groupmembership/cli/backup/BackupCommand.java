@@ -127,7 +127,8 @@ public final class BackupCommand implements Callable<Integer> {
         if (series.isPresent()) {
             series.get().prune(file);
         }
-        String words = (BackupFile.isStandard(file) ? "written: " : "wrote " + file + ": ") + BackupFile.words(header);
+        String words =
+                (BackupFile.isStandardStream(file) ? "written: " : "wrote " + file + ": ") + BackupFile.summary(header);
         // standard output gets only the backup, also under another name, such as /dev/stdout
         (BackupFile.isStream(file) ? invocation.err() : invocation.out())
                 .println(
@@ -142,16 +143,16 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private BackupHeader write(BackupSource source) throws IOException {
-        if (BackupFile.isStandard(file)) {
-            return source.into(invocation.out());
+        if (BackupFile.isStandardStream(file)) {
+            return source.copyTo(invocation.out());
         }
         if (BackupFile.isStream(file)) {
             try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
-                return source.into(out);
+                return source.copyTo(out);
             }
         }
         // keep a symbolic link, and replace the file it points to
-        return source.to(Files.exists(file) ? file.toRealPath() : file);
+        return source.saveTo(Files.exists(file) ? file.toRealPath() : file);
     }
 
     private void checkSource() {

@@ -2,9 +2,9 @@ package io.groupmembership.cli.backup;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ConnectionProblem;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.backup.BackupHeader;
 import java.io.IOException;
@@ -18,20 +18,20 @@ import java.util.Optional;
 
 /** Fetches a backup from the first node that provides one. */
 final class BackupDownload extends BackupSource {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final Connector connector;
     private final List<URI> nodes;
-    private final Duration limit;
+    private final Duration timeout;
 
     /**
      * @param nodes the URLs of the nodes' admin ports, or of their ports for clients
-     * @param limit how long a node may be silent
+     * @param timeout how long a node may be silent
      */
-    BackupDownload(Connector connector, List<URI> nodes, Duration limit) {
+    BackupDownload(Connector connector, List<URI> nodes, Duration timeout) {
         this.connector = connector;
         this.nodes = nodes;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     @Override
@@ -41,7 +41,7 @@ final class BackupDownload extends BackupSource {
 
     @Override
     BackupHeader fetch(Reader reader) throws IOException {
-        CliFailure why = null;
+        CliFailure failure = null;
         for (URI node : nodes) {
             HttpURLConnection connection;
             int status;
@@ -50,43 +50,44 @@ final class BackupDownload extends BackupSource {
                 connection = connector.connect(
                         node,
                         "/v1/backup",
-                        CONNECT_LIMIT,
-                        opened -> opened.setReadTimeout((int) Math.min(limit.toMillis(), Integer.MAX_VALUE)));
+                        CONNECT_TIMEOUT,
+                        opened -> opened.setReadTimeout((int) Math.min(timeout.toMillis(), Integer.MAX_VALUE)));
                 reached = true;
                 status = connection.getResponseCode();
             } catch (IOException e) {
-                why = why == null ? noAnswer(node, reached, e) : why;
+                failure = failure == null ? noAnswer(node, reached, e) : failure;
                 continue;
             }
             if (status == 404) {
-                throw Refusal.olderNode(node, "backups at this port", ", or use --admin with their admin port");
+                throw ApiErrors.olderNode(node, "backups at this port", ", or use --admin with their admin port");
             }
             if (status != 200) {
-                why = Refusal.of(new Answer(node, status, connection.getHeaderFields(), errorBody(connection)));
+                failure = ApiErrors.toFailure(
+                        new Answer(node, status, connection.getHeaderFields(), errorBody(connection)));
                 if (status < 429) {
-                    throw why; // another node would say the same
+                    throw failure; // another node would say the same
                 }
                 if (status == 503) {
-                    why = new CliFailure(
-                            why.exitCode(),
-                            why.line() + "; if the majority is lost for good, stop a node and use --volume DIR");
+                    failure = new CliFailure(
+                            failure.exitCode(),
+                            failure.line() + "; if the majority is lost for good, stop a node and use --volume DIR");
                 }
                 continue;
             }
-            try (InputStream body = new Arriving(node, connection.getInputStream())) {
+            try (InputStream body = new DownloadStream(node, connection.getInputStream())) {
                 return reader.read(body);
             }
         }
-        throw why == null ? new CliFailure(ExitCode.USAGE, "no node to ask") : why;
+        throw failure == null ? new CliFailure(ExitCode.USAGE, "no node to ask") : failure;
     }
 
     /** Tells a broken connection from a file that can't be written. */
-    private static final class Arriving extends InputStream {
+    private static final class DownloadStream extends InputStream {
         private final URI node;
         private final InputStream body;
         private long receivedBytes;
 
-        Arriving(URI node, InputStream body) {
+        DownloadStream(URI node, InputStream body) {
             this.node = node;
             this.body = body;
         }
@@ -119,7 +120,7 @@ final class BackupDownload extends BackupSource {
     }
 
     private CliFailure noAnswer(URI node, boolean reached, IOException e) {
-        Optional<String> problem = connector.problem(node, e).map(ConnectionProblem::words);
+        Optional<String> problem = connector.problem(node, e).map(ConnectionProblem::message);
         if (problem.isPresent()) {
             return new CliFailure(ExitCode.ERROR, problem.get());
         }

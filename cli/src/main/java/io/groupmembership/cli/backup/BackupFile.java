@@ -3,9 +3,9 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.protocol.backup.BackupException;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
@@ -30,18 +30,18 @@ final class BackupFile {
     private BackupFile() {}
 
     /** Whether this is standard input or output. */
-    static boolean isStandard(Path file) {
+    static boolean isStandardStream(Path file) {
         return file.toString().equals(STANDARD);
     }
 
     /** Whether it can be read or written only once, from start to end: standard input, a pipe, a device. */
     static boolean isStream(Path file) {
-        return isStandard(file) || (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file));
+        return isStandardStream(file) || (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file));
     }
 
     /** Opens the FILE of a command line; {@code -} is standard input. */
     static InputStream open(Invocation invocation, Path file) throws IOException {
-        if (isStandard(file)) {
+        if (isStandardStream(file)) {
             return invocation.in();
         }
         if (Files.isDirectory(file)) {
@@ -63,7 +63,7 @@ final class BackupFile {
      */
     static BackupHeader verify(InputStream in, Object name, OutputStream copy) throws IOException {
         try {
-            InputStream read = new BufferedInputStream(new Copied(in, copy), 1 << 16);
+            InputStream read = new BufferedInputStream(new TeeInputStream(in, copy), 1 << 16);
             BackupHeader header = header(BackupFrame.readHead(read));
             BackupFrame.copySnapshot(read, header, OutputStream.nullOutputStream());
             copy.flush();
@@ -83,10 +83,10 @@ final class BackupFile {
     }
 
     /** Copies everything that is read. */
-    private static final class Copied extends FilterInputStream {
+    private static final class TeeInputStream extends FilterInputStream {
         private final OutputStream copy;
 
-        Copied(InputStream in, OutputStream copy) {
+        TeeInputStream(InputStream in, OutputStream copy) {
             super(in);
             this.copy = copy;
         }
@@ -129,11 +129,11 @@ final class BackupFile {
                 .println(
                         output.isJson()
                                 ? Json.pretty(new Report(file.toString(), header, List.of()))
-                                : file + " is intact: " + words(header));
+                                : file + " is intact: " + summary(header));
     }
 
     /** Describes a backup in one line. */
-    static String words(BackupHeader header) {
+    static String summary(BackupHeader header) {
         return String.format(
                 Locale.ROOT,
                 "cluster %s (%s), recovery epoch %d, log entry %d, taken %s from %s: %s, %s, %s, %.1f KiB",
@@ -143,9 +143,9 @@ final class BackupFile {
                 header.logIndex(),
                 Instant.ofEpochMilli(header.takenAtMillis()).truncatedTo(ChronoUnit.SECONDS),
                 header.nodeId(),
-                Count.of(header.groups(), "group"),
-                Count.of(header.members(), "member"),
-                Count.of(header.keys(), "key"),
+                Plural.of(header.groups(), "group"),
+                Plural.of(header.members(), "member"),
+                Plural.of(header.keys(), "key"),
                 header.snapshotBytes() / 1024.0);
     }
 }

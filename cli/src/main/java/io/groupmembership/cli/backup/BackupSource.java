@@ -27,7 +27,7 @@ abstract class BackupSource {
     /** What the user must know about the backup, once it was fetched. */
     abstract List<String> warnings();
 
-    final BackupHeader to(Path file) throws IOException {
+    final BackupHeader saveTo(Path file) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + DRAFT);
         try {
             BackupHeader header = fetch(body -> {
@@ -48,7 +48,7 @@ abstract class BackupSource {
     }
 
     /** Copies the backup while it arrives and checks it on the way. If this fails, don't use what was written. */
-    final BackupHeader into(OutputStream out) throws IOException {
+    final BackupHeader copyTo(OutputStream out) throws IOException {
         return fetch(body -> BackupFile.verify(body, "the backup", out));
     }
 

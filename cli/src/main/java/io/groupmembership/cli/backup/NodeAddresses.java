@@ -53,16 +53,16 @@ final class NodeAddresses {
         });
         String address = text.substring(equals + 1);
         boolean hasPort = address.lastIndexOf(':') > address.lastIndexOf(']');
-        HostPort place;
+        HostPort hostPort;
         try {
-            place = HostPort.parse(hasPort ? address : address + ":" + NodePorts.DEFAULT_BASE);
+            hostPort = HostPort.parse(hasPort ? address : address + ":" + NodePorts.DEFAULT_BASE);
         } catch (IllegalArgumentException e) {
             throw usage(" '" + text + "': " + e.getMessage());
         }
-        if (place.port() < NodePorts.MIN_BASE || place.port() > NodePorts.MAX_BASE) {
+        if (hostPort.port() < NodePorts.MIN_BASE || hostPort.port() > NodePorts.MAX_BASE) {
             throw usage(" '" + text + "': the port must be " + NodePorts.MIN_BASE + " to " + NodePorts.MAX_BASE);
         }
-        return NodePorts.ofBase(place.port()).of(nodeId, nodeId + "." + UUID.randomUUID(), place.host());
+        return NodePorts.ofBase(hostPort.port()).of(nodeId, nodeId + "." + UUID.randomUUID(), hostPort.host());
     }
 
     private static CliFailure usage(String problem) {

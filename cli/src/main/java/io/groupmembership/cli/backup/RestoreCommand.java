@@ -6,10 +6,10 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.kubernetes.Kubectl;
 import io.groupmembership.cli.kubernetes.KubernetesRestore;
 import io.groupmembership.cli.local.RestoredDirectory;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.backup.BackupHeader;
@@ -202,8 +202,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 new VolumeIdentity.Restored(header.snapshotSha256(), epoch, System.currentTimeMillis());
         RestoredDirectory target = new RestoredDirectory(directory);
         ClusterFile cluster = founders.isEmpty()
-                ? target.make(header.clusterName(), restored, backup, nodes, basePort, fast)
-                : target.makeVolumes(header.clusterName(), restored, backup, founders);
+                ? target.createCluster(header.clusterName(), restored, backup, nodes, basePort, fast)
+                : target.createVolumes(header.clusterName(), restored, backup, founders);
         print(new Report(
                 cluster.name(),
                 cluster.clusterId(),
@@ -220,7 +220,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private void print(Report report) {
         PrintStream out = invocation.out();
         String created = "created cluster " + report.clusterName() + " (" + report.clusterId() + "), "
-                + Count.of(report.nodes().size(), "node") + ", recovery epoch " + report.recoveryEpoch()
+                + Plural.of(report.nodes().size(), "node") + ", recovery epoch " + report.recoveryEpoch()
                 + ", in directory " + report.directory();
         if (output.isJson()) {
             out.println(Json.pretty(report));

@@ -21,20 +21,20 @@ import java.util.concurrent.TimeoutException;
 
 /** Gets a backup from the volume of a stopped node. Only the node's program can read a volume, so this runs it. */
 final class VolumeBackup extends BackupSource {
-    private static final String NODE_SAYS = "gm-node: ";
+    private static final String NODE_MESSAGE_PREFIX = "gm-node: ";
 
     private final NodeLaunch launch;
     private final Path volume;
-    private final Duration limit;
+    private final Duration timeout;
     private final List<String> warnings = new ArrayList<>(List.of(
             "a backup of one volume may lack acknowledged writes that only other nodes had, and may have writes that"
                     + " were never acknowledged"));
 
-    /** @param limit for reading the volume */
-    VolumeBackup(NodeLaunch launch, Path volume, Duration limit) {
+    /** @param timeout for reading the volume */
+    VolumeBackup(NodeLaunch launch, Path volume, Duration timeout) {
         this.launch = launch;
         this.volume = volume;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     @Override
@@ -57,18 +57,18 @@ final class VolumeBackup extends BackupSource {
                         volume.toString())
                 .start();
         try {
-            CompletableFuture<List<String>> said = CompletableFuture.supplyAsync(
+            CompletableFuture<List<String>> errorLines = CompletableFuture.supplyAsync(
                     () -> node.errorReader().lines().toList(), Thread::startVirtualThread);
             PushbackInputStream backup = new PushbackInputStream(node.getInputStream());
             FutureTask<Integer> firstByte = new FutureTask<>(backup::read);
             Thread.startVirtualThread(firstByte);
             int first = await(firstByte);
             if (first < 0) {
-                throw failure(await(said));
+                throw failure(await(errorLines));
             }
             backup.unread(first);
             BackupHeader header = reader.read(backup);
-            warnings.addAll(ownLines(await(said)));
+            warnings.addAll(nodeMessages(await(errorLines)));
             return header;
         } finally {
             node.destroyForcibly();
@@ -77,11 +77,12 @@ final class VolumeBackup extends BackupSource {
 
     private <T> T await(Future<T> result) throws IOException {
         try {
-            return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new CliFailure(
                     ExitCode.UNAVAILABLE,
-                    volume + " was not read within " + DurationText.of(limit.toMillis()) + ": use a longer --timeout");
+                    volume + " was not read within " + DurationText.of(timeout.toMillis())
+                            + ": use a longer --timeout");
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (InterruptedException e) {
@@ -90,18 +91,19 @@ final class VolumeBackup extends BackupSource {
         }
     }
 
-    private CliFailure failure(List<String> said) {
+    private CliFailure failure(List<String> errorLines) {
         return new CliFailure(
                 ExitCode.ERROR,
-                ownLines(said).stream()
+                nodeMessages(errorLines).stream()
                         .findFirst()
-                        .orElse(volume + " can't be read: " + (said.isEmpty() ? "Java has ended" : said.getFirst())));
+                        .orElse(volume + " can't be read: "
+                                + (errorLines.isEmpty() ? "Java has ended" : errorLines.getFirst())));
     }
 
-    private static List<String> ownLines(List<String> said) {
-        return said.stream()
-                .filter(line -> line.startsWith(NODE_SAYS))
-                .map(line -> line.substring(NODE_SAYS.length()))
+    private static List<String> nodeMessages(List<String> errorLines) {
+        return errorLines.stream()
+                .filter(line -> line.startsWith(NODE_MESSAGE_PREFIX))
+                .map(line -> line.substring(NODE_MESSAGE_PREFIX.length()))
                 .toList();
     }
 }

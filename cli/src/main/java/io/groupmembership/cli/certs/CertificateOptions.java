@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 /** The directory of the CA, and how certificates are shown. */
 final class CertificateOptions {
     static final String AUTHORITY_NAME = "groupmembership-ca";
-    static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
-    static final Duration LIFE = Duration.ofDays(365);
+    static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3650);
+    static final Duration LIFETIME = Duration.ofDays(365);
 
     @Option(names = "--directory", paramLabel = "DIR", description = "Where the CA is (default certs).")
     private Path directory = Path.of("certs");
@@ -31,8 +31,8 @@ final class CertificateOptions {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    CertificateSet set() {
-        return new CertificateSet(directory);
+    CertificateDirectory certificateDirectory() {
+        return new CertificateDirectory(directory);
     }
 
     /** Reports an invalid request as wrong usage. */
@@ -67,22 +67,23 @@ final class CertificateOptions {
     record Authority(String until) {}
 
     /** Shows the certificates that a command has signed, and a remark below them. */
-    void show(Invocation invocation, List<CertificateSet.Issued> issued, Optional<String> remark) throws IOException {
+    void show(Invocation invocation, List<CertificateDirectory.Issued> issued, Optional<String> remark)
+            throws IOException {
         List<Certificate> certificates = issued.stream()
                 .map(one -> new Certificate(
                         one.name(),
-                        one.request(LIFE).groups(),
+                        one.request(LIFETIME).groups(),
                         until(one.certificate()),
-                        one.request(LIFE).hosts()))
+                        one.request(LIFETIME).hosts()))
                 .toList();
         if (output.isJson()) {
-            List<Authority> authorities = set().bundle().stream()
+            List<Authority> authorities = certificateDirectory().bundle().stream()
                     .map(authority -> new Authority(until(authority)))
                     .toList();
             invocation
                     .out()
-                    .println(Json.pretty(
-                            new Report(set().path().toString(), certificates, authorities, remark.orElse(null))));
+                    .println(Json.pretty(new Report(
+                            certificateDirectory().path().toString(), certificates, authorities, remark.orElse(null))));
             return;
         }
         if (!certificates.isEmpty() || remark.isEmpty()) {

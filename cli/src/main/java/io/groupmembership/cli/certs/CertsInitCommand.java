@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         })
 final class CertsInitCommand implements Callable<Integer> {
     static final String ADMINISTRATOR = "admin";
-    private static final List<String> HERE = List.of("localhost", "127.0.0.1", "::1");
+    private static final List<String> LOOPBACK_HOSTS = List.of("localhost", "127.0.0.1", "::1");
 
     private final Invocation invocation;
 
@@ -56,14 +56,14 @@ final class CertsInitCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "How long the certificates are valid (default 365d).")
-    private Duration life = CertificateOptions.LIFE;
+    private Duration lifetime = CertificateOptions.LIFETIME;
 
     @Option(
             names = "--ca-life",
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "How long the CA is valid (default 3650d).")
-    private Duration authorityLife = CertificateOptions.AUTHORITY_LIFE;
+    private Duration authorityLifetime = CertificateOptions.AUTHORITY_LIFETIME;
 
     CertsInitCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -77,13 +77,13 @@ final class CertsInitCommand implements Callable<Integer> {
         Map<String, CertificateRequest> requests = new LinkedHashMap<>();
         for (int i = 1; i <= nodes; i++) {
             String nodeId = "node-" + i;
-            requests.put(nodeId, CertificateOptions.checked(() -> node(nodeId, hosts, life)));
+            requests.put(nodeId, CertificateOptions.checked(() -> node(nodeId, hosts, lifetime)));
         }
-        requests.put(ADMINISTRATOR, administrator(life));
-        CertificateSet set = options.set();
+        requests.put(ADMINISTRATOR, administrator(lifetime));
+        CertificateDirectory set = options.certificateDirectory();
         Instant now = Instant.now();
-        set.make(CertificateOptions.AUTHORITY_NAME, authorityLife, now);
-        List<CertificateSet.Issued> issued = new ArrayList<>();
+        set.create(CertificateOptions.AUTHORITY_NAME, authorityLifetime, now);
+        List<CertificateDirectory.Issued> issued = new ArrayList<>();
         for (Map.Entry<String, CertificateRequest> request : requests.entrySet()) {
             issued.add(set.issue(request.getKey(), request.getValue(), false, now));
         }
@@ -96,13 +96,14 @@ final class CertsInitCommand implements Callable<Integer> {
     }
 
     /** For a node that clients reach by its id, by these hosts, or from the same machine. */
-    static CertificateRequest node(String nodeId, List<String> hosts, Duration life) {
-        List<String> all =
-                Stream.of(List.of(nodeId), hosts, HERE).flatMap(List::stream).toList();
-        return CertificateRequest.node(nodeId, CertificateOptions.dnsNames(all), CertificateOptions.ips(all), life);
+    static CertificateRequest node(String nodeId, List<String> hosts, Duration lifetime) {
+        List<String> all = Stream.of(List.of(nodeId), hosts, LOOPBACK_HOSTS)
+                .flatMap(List::stream)
+                .toList();
+        return CertificateRequest.node(nodeId, CertificateOptions.dnsNames(all), CertificateOptions.ips(all), lifetime);
     }
 
-    static CertificateRequest administrator(Duration life) {
-        return CertificateRequest.client(ADMINISTRATOR, List.of(CertificateRequest.ADMINISTRATORS), life);
+    static CertificateRequest administrator(Duration lifetime) {
+        return CertificateRequest.client(ADMINISTRATOR, List.of(CertificateRequest.ADMINISTRATORS), lifetime);
     }
 }

@@ -53,7 +53,7 @@ final class CertsIssueCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "How long it is valid (default 365d).")
-    private Duration life = CertificateOptions.LIFE;
+    private Duration lifetime = CertificateOptions.LIFETIME;
 
     @Option(names = "--force", description = "Replace an existing certificate of this name.")
     private boolean force;
@@ -64,10 +64,10 @@ final class CertsIssueCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CertificateSet set = options.set();
+        CertificateDirectory set = options.certificateDirectory();
         set.directory(name);
         CertificateRequest request = CertificateOptions.checked(() -> new CertificateRequest(
-                name, groups, CertificateOptions.dnsNames(hosts), CertificateOptions.ips(hosts), usages(), life));
+                name, groups, CertificateOptions.dnsNames(hosts), CertificateOptions.ips(hosts), usages(), lifetime));
         options.show(invocation, List.of(set.issue(name, request, force, Instant.now())), Optional.empty());
         return ExitCode.OK;
     }

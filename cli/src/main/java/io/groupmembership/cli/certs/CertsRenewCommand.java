@@ -61,35 +61,37 @@ final class CertsRenewCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CertificateSet set = options.set();
+        CertificateDirectory set = options.certificateDirectory();
         if (!names.isEmpty() && (step.append || step.drop)) {
             throw new CliFailure(ExitCode.USAGE, "NAME: --new-ca and --drop-old-ca apply to all: omit the names");
         }
         if (step.append) {
             X509Certificate newest = set.appendAuthority(
-                    CertificateOptions.AUTHORITY_NAME, life.orElse(CertificateOptions.AUTHORITY_LIFE), Instant.now());
-            say("the new CA is valid until "
+                    CertificateOptions.AUTHORITY_NAME,
+                    life.orElse(CertificateOptions.AUTHORITY_LIFETIME),
+                    Instant.now());
+            print("the new CA is valid until "
                     + CertificateOptions.until(newest)
                     + ", and the old one is still trusted. When everything has reloaded the files, run"
                     + " gm certs renew");
         } else if (step.drop) {
-            say(set.dropOldAuthorities() == 0 ? "there is only one CA" : "the old CA is no longer trusted");
+            print(set.dropOldAuthorities() == 0 ? "there is only one CA" : "the old CA is no longer trusted");
         } else {
             renew(set);
         }
         return ExitCode.OK;
     }
 
-    private void renew(CertificateSet set) throws IOException {
+    private void renew(CertificateDirectory set) throws IOException {
         boolean rotating = set.bundle().size() > 1;
-        List<CertificateSet.Issued> old = new ArrayList<>();
+        List<CertificateDirectory.Issued> old = new ArrayList<>();
         for (String name : names) {
             old.add(set.issued(name)
                     .orElseThrow(() -> new CliFailure(
                             ExitCode.NOT_FOUND, set.directory(name) + " has no certificate: gm certs issue " + name)));
         }
-        List<CertificateSet.Issued> renewed = new ArrayList<>();
-        for (CertificateSet.Issued each : names.isEmpty() ? set.issued() : old) {
+        List<CertificateDirectory.Issued> renewed = new ArrayList<>();
+        for (CertificateDirectory.Issued each : names.isEmpty() ? set.issued() : old) {
             renewed.add(set.renew(each, life, Instant.now()));
         }
         options.show(
@@ -101,7 +103,7 @@ final class CertsRenewCommand implements Callable<Integer> {
                         : Optional.empty());
     }
 
-    private void say(String line) throws IOException {
+    private void print(String line) throws IOException {
         options.show(invocation, List.of(), Optional.of(line));
     }
 }

@@ -13,19 +13,19 @@ import java.util.Set;
 
 /** Writes files atomically, with their permissions from the start. */
 final class PrivateFiles {
-    private static final Set<PosixFilePermission> OWNER_ALONE = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> ALL_READ = PosixFilePermissions.fromString("rw-r--r--");
-    private static final Set<PosixFilePermission> OWNER_ENTERS = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY = PosixFilePermissions.fromString("rwx------");
 
     private PrivateFiles() {}
 
     /** Creates the directory and its missing parents; leaves an existing one as it is. */
     static void makeDirectory(Path directory) throws IOException {
-        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ENTERS));
+        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY_DIRECTORY));
     }
 
     static void writeSecret(Path file, String text) throws IOException {
-        write(file, text, OWNER_ALONE);
+        write(file, text, OWNER_ONLY);
     }
 
     static void write(Path file, String text) throws IOException {
@@ -38,7 +38,7 @@ final class PrivateFiles {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(draft);
         Files.createFile(draft, PosixFilePermissions.asFileAttribute(permissions));
-        if (permissions.equals(OWNER_ALONE) && isOpenToOthers(Files.getPosixFilePermissions(draft))) {
+        if (permissions.equals(OWNER_ONLY) && isOpenToOthers(Files.getPosixFilePermissions(draft))) {
             Files.delete(draft);
             throw new CliFailure(
                     ExitCode.ERROR,

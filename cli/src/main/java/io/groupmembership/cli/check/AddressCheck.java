@@ -2,9 +2,9 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.HostPort;
@@ -26,24 +26,24 @@ final class AddressCheck {
     private AddressCheck() {}
 
     /** Skips a server that does not show its configuration to this caller, or is too old to report its address. */
-    static List<Finding> run(Connector connector, List<URI> servers, Duration limit) {
+    static List<Finding> run(Connector connector, List<URI> servers, Duration timeout) {
         List<RaftState> states = servers.stream()
                 .flatMap(server ->
-                        read(new ApiClient(connector, List.of(server), limit), "/v1/raft", RaftState.class).stream())
+                        read(new ApiClient(connector, List.of(server), timeout), "/v1/raft", RaftState.class).stream())
                 .filter(state -> state.self() != null)
                 .toList();
         if (states.isEmpty()) {
             return List.of();
         }
-        return read(new ApiClient(connector, servers, limit), ApiPath.NODES + "?consistency=stale", Nodes.class)
+        return read(new ApiClient(connector, servers, timeout), ApiPath.NODES + "?consistency=stale", Nodes.class)
                 .map(nodes -> compare(states, nodes.nodes()))
                 .orElse(List.of());
     }
 
     private static <T> Optional<T> read(ApiClient client, String path, Class<T> type) {
         try {
-            return Optional.of(
-                    Json.read(Refusal.orAnswer(client.send(Request.get(path))).body(), type));
+            return Optional.of(Json.read(
+                    ApiErrors.requireSuccess(client.send(Request.get(path))).body(), type));
         } catch (CliFailure e) {
             return Optional.empty();
         }

@@ -43,10 +43,10 @@ public final class CheckCommand implements Callable<Integer> {
     /** @param ok whether no check failed */
     record Report(boolean ok, List<Finding.Shown> findings) {}
 
-    /** @param asked the option of this command, or of its subcommand */
-    int report(OutputOption asked, List<Finding> findings) {
+    /** @param format the option of this command, or of its subcommand */
+    int report(OutputOption format, List<Finding> findings) {
         boolean ok = findings.stream().noneMatch(Finding::isFailure);
-        if (asked.isJson() || output.isJson()) {
+        if (format.isJson() || output.isJson()) {
             invocation
                     .out()
                     .println(Json.pretty(

@@ -3,11 +3,11 @@ package io.groupmembership.cli.check;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.groups.ProblemReport;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.GroupProblems;
@@ -28,27 +28,27 @@ final class ClusterCheck {
     private static final int MAX_PROBLEMS = 10;
 
     private final ServerOptions.Target target;
-    private final Duration limit;
+    private final Duration timeout;
     private final List<Finding> findings = new ArrayList<>();
     private final Set<String> stalled = new HashSet<>();
     private List<RaftState.Limit> limits = List.of();
 
-    ClusterCheck(ServerOptions.Target target, Duration limit) {
+    ClusterCheck(ServerOptions.Target target, Duration timeout) {
         this.target = target;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     List<Finding> run() {
-        List<URI> answering = target.servers().stream().filter(this::works).toList();
+        List<URI> answering = target.servers().stream().filter(this::checkNode).toList();
         if (!answering.isEmpty()) {
-            decides(new ApiClient(target.connector(), answering, limit));
-            findings.addAll(AddressCheck.run(target.connector(), answering, limit));
+            checkCluster(new ApiClient(target.connector(), answering, timeout));
+            findings.addAll(AddressCheck.run(target.connector(), answering, timeout));
         }
         return List.copyOf(findings);
     }
 
-    private boolean works(URI server) {
-        NodeCheck.Outcome outcome = new NodeCheck(target.connector(), server, limit).run();
+    private boolean checkNode(URI server) {
+        NodeCheck.Outcome outcome = new NodeCheck(target.connector(), server, timeout).run();
         outcome.findings().stream()
                 .filter(finding -> !findings.contains(finding))
                 .forEach(findings::add);
@@ -57,7 +57,7 @@ final class ClusterCheck {
         return outcome.works();
     }
 
-    private void decides(ApiClient client) {
+    private void checkCluster(ApiClient client) {
         Nodes nodes;
         Groups groups;
         try {
@@ -74,19 +74,20 @@ final class ClusterCheck {
                 nodes.leader() == null
                         ? Finding.warning("no node leads", "an election takes about a second: check again")
                         : Finding.ok("a majority is up; " + nodes.leader() + " leads"));
-        live(nodes.nodes());
-        members(nodes.nodes(), groups.groups());
-        problems(ProblemReport.read(client, "/v1/problems"));
-        groups.groups().forEach(this::shards);
+        checkLiveNodes(nodes.nodes());
+        checkMonitors(nodes.nodes(), groups.groups());
+        checkProblems(ProblemReport.read(client, "/v1/problems"));
+        groups.groups().forEach(this::checkShards);
         findings.addAll(LimitsCheck.run(limits));
         findings.addAll(NamespaceCheck.run(client));
     }
 
     private static <T> T read(ApiClient client, String path, Class<T> type) {
-        return Json.read(Refusal.orAnswer(client.send(Request.get(path))).body(), type);
+        return Json.read(
+                ApiErrors.requireSuccess(client.send(Request.get(path))).body(), type);
     }
 
-    private void live(List<Nodes.Node> nodes) {
+    private void checkLiveNodes(List<Nodes.Node> nodes) {
         List<Nodes.Node> down = nodes.stream().filter(node -> !node.live()).toList();
         for (Nodes.Node node : down) {
             if (!stalled.contains(node.nodeId())) {
@@ -98,7 +99,7 @@ final class ClusterCheck {
         int size = nodes.size();
         int mayFail = size - down.size() - (size / 2 + 1);
         if (mayFail > 0) {
-            findings.add(Finding.ok(Count.of(size, "node") + "; " + mayFail + " more may fail"));
+            findings.add(Finding.ok(Plural.of(size, "node") + "; " + mayFail + " more may fail"));
         } else if (size == 1) {
             findings.add(Finding.warning(
                     "the cluster has one node: if it fails, everything stops, and its disk has the only copy",
@@ -111,7 +112,7 @@ final class ClusterCheck {
     }
 
     /** Only warnings: scripts rely on the exit code for the health of the nodes, not for that of applications. */
-    private void problems(GroupProblems found) {
+    private void checkProblems(GroupProblems found) {
         for (GroupProblem one : found.problems().stream().limit(MAX_PROBLEMS).toList()) {
             String what = one.namespace() + "/" + one.group() + ": " + ProblemReport.line(one);
             String advice = "if that lasts, see gm members " + one.group() + " --namespace " + one.namespace()
@@ -120,11 +121,11 @@ final class ClusterCheck {
         }
         if (found.total() > MAX_PROBLEMS) {
             findings.add(Finding.warning(
-                    "groups have " + Count.of(found.total() - MAX_PROBLEMS, "more problem"), "gm ui lists them"));
+                    "groups have " + Plural.of(found.total() - MAX_PROBLEMS, "more problem"), "gm ui lists them"));
         }
     }
 
-    private void shards(Groups.Group group) {
+    private void checkShards(Groups.Group group) {
         String failing = group.shards() == null ? null : group.shards().failing();
         if (failing != null) {
             findings.add(Finding.warning(
@@ -134,20 +135,20 @@ final class ClusterCheck {
         }
     }
 
-    private void members(List<Nodes.Node> nodes, List<Groups.Group> groups) {
+    private void checkMonitors(List<Nodes.Node> nodes, List<Groups.Group> groups) {
         int members = groups.stream().mapToInt(Groups.Group::members).sum();
-        int watched = nodes.stream().mapToInt(Nodes.Node::members).sum();
-        String crowded = nodes.stream()
+        int monitored = nodes.stream().mapToInt(Nodes.Node::members).sum();
+        String downMonitors = nodes.stream()
                 .filter(node -> !node.live() && node.members() > 0)
                 .map(Nodes.Node::nodeId)
                 .collect(Collectors.joining(", "));
-        if (!crowded.isEmpty() || watched < members) {
+        if (!downMonitors.isEmpty() || monitored < members) {
             findings.add(Finding.warning(
                     "some of the " + members + " members have no live monitor",
                     "other nodes take them over within seconds: check again"));
         } else if (members > 0) {
-            findings.add(Finding.ok(
-                    Count.of(members, "member") + " in " + Count.of(groups.size(), "group") + ", each with a monitor"));
+            findings.add(Finding.ok(Plural.of(members, "member") + " in " + Plural.of(groups.size(), "group")
+                    + ", each with a monitor"));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.kubernetes.Kubectl;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.show.Plural;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Checks whether Kubernetes can run the operator, or how the installed operator and its clusters are doing. */
 final class KubernetesCheck {
     /** The first version with sidecar containers enabled by default. */
-    private static final int LEAST_MINOR = 29;
+    private static final int MIN_MINOR = 29;
 
-    private static final int LEAST_MINOR_WITH_POLICIES = 30;
+    private static final int MIN_MINOR_WITH_POLICIES = 30;
 
     private static final String INSTALL = "install it as described in docs/kubernetes.md";
     private static final String SIDECAR = "groupmembership";
@@ -47,9 +47,9 @@ final class KubernetesCheck {
 
     private record Cluster(
             Metadata metadata,
-            @Nullable Wanted spec,
+            @Nullable Spec spec,
             @Nullable Status status) {
-        private record Wanted(@Nullable Sharing allowedNamespaces) {}
+        private record Spec(@Nullable AllowedNamespacesSpec allowedNamespaces) {}
 
         private record Status(@Nullable List<Condition> conditions) {}
 
@@ -63,17 +63,17 @@ final class KubernetesCheck {
 
     List<Finding> run() {
         try {
-            int minor = version();
+            int minor = checkVersion();
             if (may("list", "nodes")) {
-                kubelets();
-                architectures();
+                checkKubelets();
+                checkArchitectures();
             }
             if (kubectl("get", "crd", "groupmembershipclusters.groupmembership.io", "--ignore-not-found", "-o", "name")
                     .isBlank()) {
-                beforeInstall();
+                checkPrerequisites();
             } else {
-                installed();
-                policies(minor);
+                checkInstallation();
+                checkPolicies(minor);
             }
         } catch (CliFailure e) {
             findings.add(Finding.failed(
@@ -91,7 +91,7 @@ final class KubernetesCheck {
     }
 
     /** Returns the minor version. */
-    private int version() {
+    private int checkVersion() {
         Version.Server server = read(Version.class, "version", "-o", "json").serverVersion();
         if (server == null) {
             throw new CliFailure(1, "kubectl version reports no server");
@@ -99,16 +99,16 @@ final class KubernetesCheck {
         // some clouds report 29+
         int minor = Integer.parseInt("0" + server.minor().replaceAll("[^0-9].*", ""));
         findings.add(
-                server.major().equals("1") && minor < LEAST_MINOR
+                server.major().equals("1") && minor < MIN_MINOR
                         ? Finding.failed(
                                 "Kubernetes " + server.gitVersion() + " has no sidecar containers",
-                                "upgrade to 1." + LEAST_MINOR + " or newer")
+                                "upgrade to 1." + MIN_MINOR + " or newer")
                         : Finding.ok("Kubernetes " + server.gitVersion()));
         return minor;
     }
 
     /** Kubernetes issue 136910 concerns pods whose native sidecar has a startup probe, as ours usually has. */
-    private void kubelets() {
+    private void checkKubelets() {
         List<String> faulty = kubectl(
                         "get",
                         "nodes",
@@ -122,14 +122,14 @@ final class KubernetesCheck {
         if (!faulty.isEmpty()) {
             findings.add(Finding.warning(
                     "after its own restart, a kubelet of 1.35.0 to 1.35.3 does not restart the crashed containers of members: "
-                            + named(faulty)
+                            + firstNames(faulty)
                             + (faulty.size() > MAX_NAMED ? " and " + (faulty.size() - MAX_NAMED) + " more" : ""),
                     "upgrade these kubelets to 1.35.4 or newer"));
         }
     }
 
     /** The sidecar starts first, so a labelled pod does not run at all on a machine for which it has no image. */
-    private void architectures() {
+    private void checkArchitectures() {
         Map<String, List<String>> machines = kubectl(
                         "get",
                         "nodes",
@@ -141,7 +141,7 @@ final class KubernetesCheck {
                 .collect(Collectors.groupingBy(
                         words -> words[0], TreeMap::new, Collectors.mapping(words -> words[1], Collectors.toList())));
         machines.forEach((platform, names) -> {
-            String which = Count.of(names.size(), "machine") + " with " + platform + ": " + named(names);
+            String which = Plural.of(names.size(), "machine") + " with " + platform + ": " + firstNames(names);
             if (!List.of("linux/amd64", "linux/arm64").contains(platform)) {
                 findings.add(Finding.warning(
                         "there are no images for " + which,
@@ -154,7 +154,7 @@ final class KubernetesCheck {
 
     // ---- before the installation
 
-    private void beforeInstall() {
+    private void checkPrerequisites() {
         for (String kind : List.of(
                 "customresourcedefinitions.apiextensions.k8s.io",
                 "clusterroles.rbac.authorization.k8s.io",
@@ -193,19 +193,19 @@ final class KubernetesCheck {
 
     // ---- after the installation
 
-    private void installed() {
+    private void checkInstallation() {
         for (String name : List.of("groupmembership-operator", "groupmembership-webhook")) {
-            deployment(name);
+            checkDeployment(name);
         }
-        webhook();
-        clusters();
-        pods();
-        blockedGroups();
-        refusedPods();
-        labelsWithoutEffect();
+        checkWebhook();
+        checkClusters();
+        checkPods();
+        checkBlockedGroups();
+        checkRefusedPods();
+        checkLabelsWithoutEffect();
     }
 
-    private void deployment(String name) {
+    private void checkDeployment(String name) {
         List<Deployment> found = read(
                         Deployments.class,
                         "get",
@@ -233,7 +233,7 @@ final class KubernetesCheck {
     }
 
     /** Without the CA bundle, the API server does not trust the webhook and refuses every labelled pod. */
-    private void webhook() {
+    private void checkWebhook() {
         String found = kubectl(
                 "get",
                 "mutatingwebhookconfiguration",
@@ -254,12 +254,12 @@ final class KubernetesCheck {
                                 "the operator fixes this within seconds of its start: read the operator's log"));
     }
 
-    private void policies(int minor) {
-        boolean possible = minor >= LEAST_MINOR_WITH_POLICIES;
+    private void checkPolicies(int minor) {
+        boolean possible = minor >= MIN_MINOR_WITH_POLICIES;
         String bound = possible ? kubectl("get", "validatingadmissionpolicybindings", "-o", "name") : "";
         String advice = possible
                 ? "apply the chart or your kustomization again"
-                : "upgrade to Kubernetes 1." + LEAST_MINOR_WITH_POLICIES + ", and then install the admission policies";
+                : "upgrade to Kubernetes 1." + MIN_MINOR_WITH_POLICIES + ", and then install the admission policies";
         if (!bound.contains("/groupmembership-sharing")) {
             findings.add(Finding.warning(
                     "anybody who may create a cluster can put an image into the labelled pods of other namespaces",
@@ -270,7 +270,7 @@ final class KubernetesCheck {
         }
     }
 
-    private void clusters() {
+    private void checkClusters() {
         List<Cluster> clusters = read(
                         Clusters.class, "get", "groupmembershipclusters", "--all-namespaces", "-o", "json")
                 .items();
@@ -294,8 +294,8 @@ final class KubernetesCheck {
             String what = "cluster " + name + ": " + ready.message();
             findings.add(ready.status().equals("True") ? Finding.ok(what) : Finding.failed(what, describe));
             Optional.ofNullable(cluster.spec())
-                    .map(Cluster.Wanted::allowedNamespaces)
-                    .flatMap(Sharing::served)
+                    .map(Cluster.Spec::allowedNamespaces)
+                    .flatMap(AllowedNamespacesSpec::served)
                     .ifPresent(served -> findings.add(Finding.ok("cluster " + name + " is shared with " + served)));
             conditions.stream()
                     .filter(condition -> condition.type().equals("LimitsApplied")
@@ -341,7 +341,7 @@ final class KubernetesCheck {
     }
 
     /** Finds pods with the label that are not members, or can't lead. */
-    private void pods() {
+    private void checkPods() {
         List<Pod> pods = kubectl("get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
                 .lines()
                 .filter(line -> !line.isBlank())
@@ -351,8 +351,8 @@ final class KubernetesCheck {
                 pods.stream().filter(pod -> !pod.waitsFor().isEmpty()).toList();
         if (!waiting.isEmpty()) {
             findings.add(Finding.warning(
-                    "not yet members: " + Count.of(waiting.size(), "pod") + " whose application is not running: "
-                            + named(waiting.stream()
+                    "not yet members: " + Plural.of(waiting.size(), "pod") + " whose application is not running: "
+                            + firstNames(waiting.stream()
                                     .map(pod -> pod.name() + " (" + pod.waitsFor() + ")")
                                     .toList()),
                     waiting.getFirst().describe()));
@@ -365,11 +365,11 @@ final class KubernetesCheck {
                                 + pod.label(),
                         "change the label back, or create the pod again"))
                 .forEach(findings::add);
-        withoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
+        checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
     }
 
     /** The operator's last event about such a pod says whether it has joined, or why not. */
-    private void withoutSidecar(List<Pod> pods) {
+    private void checkPodsWithoutSidecar(List<Pod> pods) {
         if (pods.isEmpty()) {
             findings.add(Finding.ok("every pod with the label groupmembership.io/group has a sidecar"));
             return;
@@ -400,13 +400,14 @@ final class KubernetesCheck {
                 .toList();
         if (!others.isEmpty()) {
             findings.add(Finding.warning(
-                    "no sidecar, and so never the lead, for " + Count.of(others.size(), "pod") + ": " + named(others),
+                    "no sidecar, and so never the lead, for " + Plural.of(others.size(), "pod") + ": "
+                            + firstNames(others),
                     "only a pod that is created with the label gets a sidecar: label the pod template"));
         }
     }
 
     /** The operator's message names the NetworkPolicy, and then gives the command that lets the nodes through. */
-    private void blockedGroups() {
+    private void checkBlockedGroups() {
         kubectl(
                         "get",
                         "groups.groupmembership.io",
@@ -421,7 +422,7 @@ final class KubernetesCheck {
     }
 
     /** The controller of a refused pod has an event with the reason, for an hour. */
-    private void refusedPods() {
+    private void checkRefusedPods() {
         List<String> refused = kubectl(
                         "get",
                         "events",
@@ -442,7 +443,7 @@ final class KubernetesCheck {
     }
 
     /** Only pods count, so a controller needs the label in its template. */
-    private void labelsWithoutEffect() {
+    private void checkLabelsWithoutEffect() {
         List<String> without = kubectl(
                         "get",
                         "deployments,statefulsets",
@@ -458,12 +459,12 @@ final class KubernetesCheck {
                 .toList();
         if (!without.isEmpty()) {
             findings.add(Finding.warning(
-                    "the label groupmembership.io/group has no effect on " + named(without),
+                    "the label groupmembership.io/group has no effect on " + firstNames(without),
                     "add it to the pod template: spec.template.metadata.labels"));
         }
     }
 
-    private static String named(List<String> names) {
+    private static String firstNames(List<String> names) {
         return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
-import io.groupmembership.cli.namespaces.Amounts;
+import io.groupmembership.cli.namespaces.AmountText;
 import io.groupmembership.cli.namespaces.NamespacesCommand;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces.Usage;
@@ -36,8 +36,8 @@ final class NamespaceCheck {
         return max == null || 100 * used / Math.max(1, max) < LimitsCheck.WARNING_PERCENT
                 ? Stream.empty()
                 : Stream.of(Finding.warning(
-                        "namespace " + namespace.namespace() + " has " + Amounts.text(limit, used) + " of its "
-                                + Amounts.text(limit, max) + " " + limit.unit(),
+                        "namespace " + namespace.namespace() + " has " + AmountText.text(limit, used) + " of its "
+                                + AmountText.text(limit, max) + " " + limit.unit(),
                         "gm namespaces shows what all of them use, and gm limits what they may use"));
     }
 }

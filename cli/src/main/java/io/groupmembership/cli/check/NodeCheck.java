@@ -2,9 +2,9 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
@@ -28,7 +28,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether one node answers and makes progress, and how long its certificate lasts. Needs no majority. */
-record NodeCheck(Connector connector, URI server, Duration limit) {
+record NodeCheck(Connector connector, URI server, Duration timeout) {
     private static final String RENEW = "renew it, for example with gm certs renew";
 
     /**
@@ -64,7 +64,7 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
     }
 
     private Finding failed(CliFailure failure) {
-        String look = "check whether it runs (gm status, systemctl status or kubectl get pods), and read its log";
+        String advice = "check whether it runs (gm status, systemctl status or kubectl get pods), and read its log";
         String silent = server + " does not answer: ";
         return switch (failure.kind()) {
             case DENIED ->
@@ -73,14 +73,14 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
                         "use a certificate or token that may list nodes and groups");
             case CERTIFICATE_EXPIRED -> Finding.failed(silent + failure.line(), RENEW);
             // without the general advice for such a server, because the finding has its own
-            case UNREACHABLE -> Finding.failed(silent + "it can't be reached", look);
-            case OTHER -> Finding.failed(silent + failure.line(), look);
+            case UNREACHABLE -> Finding.failed(silent + "it can't be reached", advice);
+            case OTHER -> Finding.failed(silent + failure.line(), advice);
         };
     }
 
     private <T> T read(String path, Class<T> type) {
         return Json.read(
-                Refusal.orAnswer(new ApiClient(connector, List.of(server), limit).send(Request.get(path)))
+                ApiErrors.requireSuccess(new ApiClient(connector, List.of(server), timeout).send(Request.get(path)))
                         .body(),
                 type);
     }
@@ -113,12 +113,12 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
         if (!Connector.isTls(server)) {
             return List.of();
         }
-        try (Socket socket = connector.socket(server, limit, limit)) {
+        try (Socket socket = connector.socket(server, timeout, timeout)) {
             SSLSession session = ((SSLSocket) socket).getSession();
             List<Finding> findings = new ArrayList<>();
-            ending("the certificate of " + server, session.getPeerCertificates())
+            expiryWarning("the certificate of " + server, session.getPeerCertificates())
                     .ifPresent(findings::add);
-            ending("your certificate", session.getLocalCertificates()).ifPresent(findings::add);
+            expiryWarning("your certificate", session.getLocalCertificates()).ifPresent(findings::add);
             return findings;
         } catch (IOException e) {
             return List.of(Finding.warning(
@@ -126,7 +126,7 @@ record NodeCheck(Connector connector, URI server, Duration limit) {
         }
     }
 
-    private static Optional<Finding> ending(String whose, Certificate @Nullable [] chain) {
+    private static Optional<Finding> expiryWarning(String whose, Certificate @Nullable [] chain) {
         if (chain == null || !(chain[0] instanceof X509Certificate certificate)) {
             return Optional.empty();
         }

@@ -34,12 +34,12 @@ import picocli.CommandLine.Option;
             "  GROUP.NAMESPACE.leader.DOMAIN    the leader: a hint, which fences nothing"
         })
 public final class DnsCommand implements Callable<Integer> {
-    private static final Pattern PLACE = Pattern.compile("(?:\\[(.+)]|([^:]+)):(\\d{1,5})");
+    private static final Pattern HOST_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+)):(\\d{1,5})");
     private static final int MAX_PORT = 65_535;
-    private static final long LONGEST_TTL_SECONDS = 86_400;
+    private static final long MAX_TTL_SECONDS = 86_400;
 
     /** Less than the second after which common clients repeat a query. */
-    private static final Duration PATIENCE = Duration.ofMillis(800);
+    private static final Duration READ_TIMEOUT = Duration.ofMillis(800);
 
     private final Invocation invocation;
 
@@ -77,7 +77,7 @@ public final class DnsCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "If no node answers, serve the last members for this long, but no leader (default: 5m).")
-    private Duration staleLimit = Duration.ofMinutes(5);
+    private Duration maxStaleness = Duration.ofMinutes(5);
 
     public DnsCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -95,12 +95,13 @@ public final class DnsCommand implements Callable<Integer> {
                 throw usage("--namespace", phrase);
             });
         }
-        if (ttlSeconds < 0 || ttlSeconds > LONGEST_TTL_SECONDS) {
-            throw usage("--ttl", "must be 0 to " + LONGEST_TTL_SECONDS + " seconds");
+        if (ttlSeconds < 0 || ttlSeconds > MAX_TTL_SECONDS) {
+            throw usage("--ttl", "must be 0 to " + MAX_TTL_SECONDS + " seconds");
         }
-        NodeViews nodes = new NodeViews(servers.target(invocation), invocation.err()::println);
-        GroupCache groups = new GroupCache(nodes, PATIENCE, staleLimit, System::nanoTime, Thread.ofVirtual()::start);
-        Responder responder = new Responder(new Zone(origin, Set.copyOf(namespaces), ttlSeconds, groups));
+        ViewFetcher nodes = new ViewFetcher(servers.target(invocation), invocation.err()::println);
+        GroupCache groups =
+                new GroupCache(nodes, READ_TIMEOUT, maxStaleness, System::nanoTime, Thread.ofVirtual()::start);
+        DnsResponder responder = new DnsResponder(new Zone(origin, Set.copyOf(namespaces), ttlSeconds, groups));
         try (DnsServer server = new DnsServer(address, responder, allowed)) {
             invocation
                     .err()
@@ -115,13 +116,13 @@ public final class DnsCommand implements Callable<Integer> {
     }
 
     private InetSocketAddress address() {
-        Matcher place = PLACE.matcher(listen);
-        int port = place.matches() ? Integer.parseInt(place.group(3)) : 0;
+        Matcher hostPort = HOST_PORT.matcher(listen);
+        int port = hostPort.matches() ? Integer.parseInt(hostPort.group(3)) : 0;
         if (port < 1 || port > MAX_PORT) {
             throw usage("--listen", "must be HOST:PORT, with a port from 1 to " + MAX_PORT);
         }
         InetSocketAddress address =
-                new InetSocketAddress(place.group(1) == null ? place.group(2) : place.group(1), port);
+                new InetSocketAddress(hostPort.group(1) == null ? hostPort.group(2) : hostPort.group(1), port);
         if (address.isUnresolved()) {
             throw usage("--listen", "has an unknown host");
         }
@@ -157,8 +158,8 @@ public final class DnsCommand implements Callable<Integer> {
 
     private Name origin() {
         String text = domain.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
-        if (text.length() > Zone.LONGEST_DOMAIN || Names.groupProblem(text).isPresent()) {
-            throw usage("--domain", "must be a domain name of at most " + Zone.LONGEST_DOMAIN + " characters");
+        if (text.length() > Zone.MAX_DOMAIN_LENGTH || Names.groupProblem(text).isPresent()) {
+            throw usage("--domain", "must be a domain name of at most " + Zone.MAX_DOMAIN_LENGTH + " characters");
         }
         return Name.fromConstantString(text + ".");
     }

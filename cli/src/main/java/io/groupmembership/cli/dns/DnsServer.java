@@ -26,21 +26,21 @@ import java.util.function.Predicate;
 final class DnsServer implements AutoCloseable {
     private static final int MAX_QUERIES = 1_024;
     private static final int MAX_CONNECTIONS = 128;
-    private static final int LONGEST_QUERY = 4_096;
+    private static final int MAX_QUERY_BYTES = 4_096;
 
     /** For one query with its response, and the wait before it. */
-    private static final Duration TCP_LIMIT = Duration.ofSeconds(10);
+    private static final Duration TCP_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final Responder responder;
+    private final DnsResponder responder;
     private final Predicate<InetAddress> allowed;
     private final DatagramSocket udp;
     private final ServerSocket tcp;
     private final Semaphore queries = new Semaphore(MAX_QUERIES);
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
 
-    DnsServer(InetSocketAddress address, Responder responder, Predicate<InetAddress> allowed) throws IOException {
+    DnsServer(InetSocketAddress address, DnsResponder responder, Predicate<InetAddress> allowed) throws IOException {
         this.responder = responder;
         this.allowed = allowed;
         udp = new DatagramSocket(address);
@@ -55,7 +55,7 @@ final class DnsServer implements AutoCloseable {
     /** Serves until it is closed. */
     void serve() {
         Thread.ofVirtual().start(this::accept);
-        byte[] buffer = new byte[LONGEST_QUERY];
+        byte[] buffer = new byte[MAX_QUERY_BYTES];
         while (!udp.isClosed()) {
             DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
             try {
@@ -65,7 +65,7 @@ final class DnsServer implements AutoCloseable {
                     boolean _ = start(queries, () -> answer(query, packet.getSocketAddress()));
                 }
             } catch (IOException e) {
-                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
@@ -81,17 +81,18 @@ final class DnsServer implements AutoCloseable {
         while (!tcp.isClosed()) {
             try {
                 Socket connection = tcp.accept();
-                if (!allowed.test(connection.getInetAddress()) || !start(connections, () -> converse(connection))) {
+                if (!allowed.test(connection.getInetAddress())
+                        || !start(connections, () -> serveConnection(connection))) {
                     connection.close();
                 }
             } catch (IOException e) {
                 // closed, or too many open files
-                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
 
-    private void converse(Socket connection) throws IOException {
+    private void serveConnection(Socket connection) throws IOException {
         Thread thread = Thread.currentThread();
         try (connection) {
             connection.setTcpNoDelay(true);
@@ -100,7 +101,7 @@ final class DnsServer implements AutoCloseable {
             while (goesOn) {
                 // an interrupt closes the socket of a virtual thread, so this also limits a write
                 CompletableFuture<Boolean> done = new CompletableFuture<Boolean>()
-                        .completeOnTimeout(false, TCP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                        .completeOnTimeout(false, TCP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 CompletableFuture<Void> _ = done.thenAccept(inTime -> {
                     if (!inTime) {
                         thread.interrupt();
@@ -118,7 +119,7 @@ final class DnsServer implements AutoCloseable {
     private boolean exchange(DataInputStream in, Socket connection) throws IOException {
         int length = in.readUnsignedShort();
         Optional<byte[]> response =
-                length > LONGEST_QUERY ? Optional.empty() : responder.respond(in.readNBytes(length), true);
+                length > MAX_QUERY_BYTES ? Optional.empty() : responder.respond(in.readNBytes(length), true);
         if (response.isPresent()) {
             byte[] bytes = response.get();
             connection
@@ -136,8 +137,8 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Returns false if there is no room. */
-    private static boolean start(Semaphore room, Work work) {
-        if (!room.tryAcquire()) {
+    private static boolean start(Semaphore permits, Work work) {
+        if (!permits.tryAcquire()) {
             return false;
         }
         Thread.ofVirtual().start(() -> {
@@ -146,7 +147,7 @@ final class DnsServer implements AutoCloseable {
             } catch (IOException e) {
                 // the client has gone
             } finally {
-                room.release();
+                permits.release();
             }
         });
         return true;

@@ -25,7 +25,7 @@ record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
     private static final int HASH_BYTES = 8;
 
     /** @param address empty if the member has a host name */
-    record Endpoint(String label, HostPort place, Optional<InetAddress> address) {}
+    record Endpoint(String label, HostPort hostPort, Optional<InetAddress> address) {}
 
     static Endpoints of(View view) {
         Map<String, Endpoint> byLabel = new LinkedHashMap<>();
@@ -33,8 +33,8 @@ record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
         for (Member member : view.members()) {
             boolean leads = member.memberId().equals(view.leader()) && member.servesIfLeader();
             if (member.serves() || leads) {
-                HostPort place = HostPort.parse(member.address());
-                Endpoint endpoint = new Endpoint(label(member.memberId()), place, literal(place.host()));
+                HostPort hostPort = HostPort.parse(member.address());
+                Endpoint endpoint = new Endpoint(label(member.memberId()), hostPort, literal(hostPort.host()));
                 if (member.serves()) {
                     byLabel.put(endpoint.label(), endpoint);
                 }

@@ -23,15 +23,15 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe.
  */
-final class GroupCache implements Lookup.Source {
+final class GroupCache implements GroupLookup.Source {
     static final Duration FRESH = Duration.ofMillis(250);
     static final int MAX_NEW_READS = 16;
 
     private static final int MAX_ABSENT = 1_000;
 
-    private final Lookup.Source nodes;
-    private final Duration patience;
-    private final Duration staleLimit;
+    private final GroupLookup.Source nodes;
+    private final Duration readTimeout;
+    private final Duration maxStaleness;
     private final LongSupplier clockNanos;
     private final Executor threads;
 
@@ -42,7 +42,7 @@ final class GroupCache implements Lookup.Source {
     private int newReads;
 
     private static final class Entry {
-        Lookup last = new Lookup.Unknown();
+        GroupLookup last = new GroupLookup.Unknown();
         /** When the read that gave {@link #last} has ended. */
         long readNanos;
 
@@ -51,17 +51,22 @@ final class GroupCache implements Lookup.Source {
         CompletableFuture<Boolean> read = CompletableFuture.completedFuture(false);
     }
 
-    /** @param patience how long a query waits for a read */
-    GroupCache(Lookup.Source nodes, Duration patience, Duration staleLimit, LongSupplier clockNanos, Executor threads) {
+    /** @param readTimeout how long a query waits for a read */
+    GroupCache(
+            GroupLookup.Source nodes,
+            Duration readTimeout,
+            Duration maxStaleness,
+            LongSupplier clockNanos,
+            Executor threads) {
         this.nodes = nodes;
-        this.patience = patience;
-        this.staleLimit = staleLimit;
+        this.readTimeout = readTimeout;
+        this.maxStaleness = maxStaleness;
         this.clockNanos = clockNanos;
         this.threads = threads;
     }
 
     @Override
-    public Lookup find(String namespace, String group) {
+    public GroupLookup find(String namespace, String group) {
         Entry entry;
         CompletableFuture<Boolean> read;
         synchronized (this) {
@@ -72,7 +77,7 @@ final class GroupCache implements Lookup.Source {
             }
             read = entry.failing ? CompletableFuture.completedFuture(false) : entry.read.copy();
         }
-        boolean isFresh = read.completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+        boolean isFresh = read.completeOnTimeout(false, readTimeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         return answer(entry, isFresh);
     }
@@ -82,13 +87,13 @@ final class GroupCache implements Lookup.Source {
         if (entry == null) {
             entry = new Entry();
             entry.nextReadNanos = clockNanos.getAsLong();
-            file(name, entry);
+            store(name, entry);
         }
         return entry;
     }
 
-    private void file(List<String> name, Entry entry) {
-        boolean exists = entry.last instanceof Lookup.Found;
+    private void store(List<String> name, Entry entry) {
+        boolean exists = entry.last instanceof GroupLookup.Found;
         Map<List<String>, Entry> entries = exists ? known : absent;
         (exists ? absent : known).remove(name);
         entries.put(name, entry);
@@ -98,37 +103,37 @@ final class GroupCache implements Lookup.Source {
     }
 
     private void startRead(List<String> name, Entry entry) {
-        int counted = entry.last instanceof Lookup.Found ? 0 : 1;
+        int counted = entry.last instanceof GroupLookup.Found ? 0 : 1;
         if (newReads + counted > MAX_NEW_READS) {
             entry.read = CompletableFuture.completedFuture(false);
             return;
         }
         newReads += counted;
         entry.read = CompletableFuture.supplyAsync(() -> nodes.find(name.getFirst(), name.getLast()), threads)
-                .exceptionally(_ -> new Lookup.Unknown())
-                .thenApply(result -> ended(name, entry, result, counted));
+                .exceptionally(_ -> new GroupLookup.Unknown())
+                .thenApply(result -> onReadFinished(name, entry, result, counted));
     }
 
     /** Returns whether a node has answered. */
-    private synchronized boolean ended(List<String> name, Entry entry, Lookup result, int counted) {
+    private synchronized boolean onReadFinished(List<String> name, Entry entry, GroupLookup result, int counted) {
         newReads -= counted;
         entry.nextReadNanos = clockNanos.getAsLong() + FRESH.toNanos();
-        entry.failing = result instanceof Lookup.Unknown;
+        entry.failing = result instanceof GroupLookup.Unknown;
         if (!entry.failing) {
             entry.last = result;
             entry.readNanos = clockNanos.getAsLong();
-            file(name, entry);
+            store(name, entry);
         }
         return !entry.failing;
     }
 
-    private synchronized Lookup answer(Entry entry, boolean isFresh) {
+    private synchronized GroupLookup answer(Entry entry, boolean isFresh) {
         if (isFresh) {
             return entry.last;
         }
-        return entry.last instanceof Lookup.Found found
-                        && clockNanos.getAsLong() - entry.readNanos < staleLimit.toNanos()
-                ? new Lookup.Stale(found.endpoints())
-                : new Lookup.Unknown();
+        return entry.last instanceof GroupLookup.Found found
+                        && clockNanos.getAsLong() - entry.readNanos < maxStaleness.toNanos()
+                ? new GroupLookup.Stale(found.endpoints())
+                : new GroupLookup.Unknown();
     }
 }

@@ -38,7 +38,7 @@ import org.xbill.DNS.Type;
  */
 final class Zone {
     /** Leaves room for three names of 63 characters, and {@code member}. */
-    static final int LONGEST_DOMAIN = 54;
+    static final int MAX_DOMAIN_LENGTH = 54;
 
     /** A message has at most 65,535 bytes, also over TCP. */
     private static final int MAX_RECORD_BYTES = 64_000;
@@ -51,9 +51,9 @@ final class Zone {
     private final Name domain;
     private final Set<String> namespaces;
     private final long ttlSeconds;
-    private final Lookup.Source groups;
+    private final GroupLookup.Source groups;
 
-    Zone(Name domain, Set<String> namespaces, long ttlSeconds, Lookup.Source groups) {
+    Zone(Name domain, Set<String> namespaces, long ttlSeconds, GroupLookup.Source groups) {
         this.domain = domain;
         this.namespaces = namespaces;
         this.ttlSeconds = ttlSeconds;
@@ -104,12 +104,14 @@ final class Zone {
         }
         return switch (groups.find(namespace, group)) {
             // NXDOMAIN would deny all names below this one (RFC 8020), and pay may have the group eu.pay below it
-            case Lookup.NoSuchGroup _ -> Rcode.NOERROR;
-            case Lookup.Forbidden _ -> Rcode.REFUSED;
-            case Lookup.Unknown _ -> Rcode.SERVFAIL;
-            case Lookup.Stale _ when labels.getLast().equals("leader") -> Rcode.SERVFAIL;
-            case Lookup.Stale(Endpoints all) -> add(question, named(all, labels), group + "." + namespace, response);
-            case Lookup.Found(Endpoints all) -> add(question, named(all, labels), group + "." + namespace, response);
+            case GroupLookup.NoSuchGroup _ -> Rcode.NOERROR;
+            case GroupLookup.Forbidden _ -> Rcode.REFUSED;
+            case GroupLookup.Unknown _ -> Rcode.SERVFAIL;
+            case GroupLookup.Stale _ when labels.getLast().equals("leader") -> Rcode.SERVFAIL;
+            case GroupLookup.Stale(Endpoints all) ->
+                add(question, named(all, labels), group + "." + namespace, response);
+            case GroupLookup.Found(Endpoints all) ->
+                add(question, named(all, labels), group + "." + namespace, response);
         };
     }
 
@@ -133,7 +135,7 @@ final class Zone {
             if (question.getType() == Type.SRV) {
                 Optional<Name> target = endpoint.address().isPresent()
                         ? name(endpoint.label() + "." + groupAndNamespace + ".member", domain)
-                        : name(endpoint.place().host(), Name.root);
+                        : name(endpoint.hostPort().host(), Name.root);
                 if (target.isPresent()) {
                     answers.add(new SRVRecord(
                             question.getName(),
@@ -141,7 +143,7 @@ final class Zone {
                             ttlSeconds,
                             1,
                             1,
-                            endpoint.place().port(),
+                            endpoint.hostPort().port(),
                             target.get()));
                     endpoint.address()
                             .ifPresent(

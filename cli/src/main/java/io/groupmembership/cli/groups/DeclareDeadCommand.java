@@ -60,13 +60,13 @@ public final class DeclareDeadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ApiPath.checkMember(member);
-        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
         String path = ApiPath.group(namespace.namespace(), group);
-        Member dead = Json.read(named.ask(Request.get(path)).body(), View.class).members().stream()
+        Member dead = Json.read(groupClient.send(Request.get(path)).body(), View.class).members().stream()
                 .filter(one -> one.memberId().equals(member))
                 .findFirst()
-                .orElseThrow(
-                        () -> new CliFailure(ExitCode.NOT_FOUND, "the group " + named + " has no member " + member));
+                .orElseThrow(() ->
+                        new CliFailure(ExitCode.NOT_FOUND, "the group " + groupClient + " has no member " + member));
         invocation
                 .err()
                 .println("warning: others take over the work of " + member + " at " + dead.address()
@@ -79,7 +79,8 @@ public final class DeclareDeadCommand implements Callable<Integer> {
                 user.isEmpty() || user.equals("?") || user.length() > MAX_NAME ? "a person" : user,
                 List.of(new EvidenceRequest.Ended(member, dead.incarnation(), true, "its machine is off")),
                 true);
-        byte[] answer = named.ask(Request.write("POST", path + "/evidence", Json.write(evidence)))
+        byte[] answer = groupClient
+                .send(Request.write("POST", path + "/evidence", Json.write(evidence)))
                 .body();
         if (output.isJson()) {
             invocation.out().println(Json.indent(answer));
@@ -89,7 +90,7 @@ public final class DeclareDeadCommand implements Callable<Integer> {
         invocation
                 .out()
                 .println(member + " (incarnation " + dead.incarnation() + ") "
-                        + (removed ? "is removed from " : "had already left ") + named);
+                        + (removed ? "is removed from " : "had already left ") + groupClient);
         return ExitCode.OK;
     }
 }

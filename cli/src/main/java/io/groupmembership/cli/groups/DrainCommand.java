@@ -6,9 +6,9 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
@@ -62,7 +62,7 @@ public final class DrainCommand implements Callable<Integer> {
     private boolean waits;
 
     @Mixin
-    private final Waiting waiting = new Waiting();
+    private final MaxWaitOption maxWait = new MaxWaitOption();
 
     public DrainCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -70,7 +70,7 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        waits |= waiting.isGiven();
+        waits |= maxWait.isGiven();
         if ((waits || keep) && undo) {
             throw new CliFailure(ExitCode.USAGE, (keep ? "--keep" : "--wait") + " can't be combined with --undo");
         }
@@ -78,10 +78,10 @@ public final class DrainCommand implements Callable<Integer> {
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
                 Json.write(new AmendRequest(!undo, null, null, null, null, keep ? true : null)));
-        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
-        byte[] body = named.ask(amend).body();
+        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        byte[] body = groupClient.send(amend).body();
         if (waits) {
-            waiting.until(() -> work(named));
+            maxWait.awaitCleared(() -> remainingWork(groupClient));
         }
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
@@ -91,7 +91,7 @@ public final class DrainCommand implements Callable<Integer> {
         if (amended.incarnation() == 0) {
             invocation
                     .out()
-                    .println(member + " is not in " + named + " now. When it joins, it "
+                    .println(member + " is not in " + groupClient + " now. When it joins, it "
                             + (undo
                                     ? "gets work again, unless its old agent comes back: then repeat this"
                                     : "is drained"));
@@ -110,13 +110,13 @@ public final class DrainCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private Optional<String> work(NamedGroup named) {
-        if (named.leader().equals(Optional.of(member))) {
+    private Optional<String> remainingWork(GroupClient groupClient) {
+        if (groupClient.leader().equals(Optional.of(member))) {
             return Optional.of(member + " still leads: its application has not stopped");
         }
-        return Optional.of(named.shardsOf(member))
+        return Optional.of(groupClient.shardsOf(member))
                 .filter(shards -> shards > 0)
-                .map(shards -> member + " still owns " + Count.of(shards, "shard")
+                .map(shards -> member + " still owns " + Plural.of(shards, "shard")
                         + ": its application has not stopped, or no other member has room");
     }
 }

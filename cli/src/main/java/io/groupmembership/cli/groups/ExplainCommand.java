@@ -6,9 +6,9 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -62,26 +62,26 @@ public final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         ApiClient client = servers.client(invocation);
         Answer answer = client.send(Request.get(ApiPath.removal(namespace.namespace(), group, member)));
-        NamedGroup name = new NamedGroup(client, namespace.namespace(), group);
+        GroupClient name = new GroupClient(client, namespace.namespace(), group);
         Optional<View> view = view(client);
-        Optional<Member> living = view.stream()
+        Optional<Member> current = view.stream()
                 .flatMap(known -> known.members().stream())
                 .filter(one -> one.memberId().equals(member))
                 .findFirst();
-        if (answer.status() == NOT_FOUND && living.isEmpty()) {
-            name.require();
+        if (answer.status() == NOT_FOUND && current.isEmpty()) {
+            name.requireExists();
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
                     member + " is not in " + name + ", and no removal is on record at " + answer.server());
         }
-        Optional<SilentMembers.Silent> silent = living.flatMap(in -> name.silent().stream()
+        Optional<SilentMembers.Silent> silent = current.flatMap(in -> name.silent().stream()
                 .filter(one -> one.incarnation() == in.incarnation())
                 .findFirst());
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(described(answer, living, silent)));
+            invocation.out().println(Json.pretty(described(answer, current, silent)));
             return ExitCode.OK;
         }
-        living.ifPresent(in -> invocation
+        current.ifPresent(in -> invocation
                 .out()
                 .println(member + " is in " + name + ": incarnation " + in.incarnation() + ", monitor " + in.monitor()
                         + ", "
@@ -91,10 +91,10 @@ public final class ExplainCommand implements Callable<Integer> {
         if (answer.status() == NOT_FOUND) {
             return ExitCode.OK;
         }
-        Removal removal = Json.read(Refusal.orAnswer(answer).body(), Removal.class);
-        living.ifPresent(_ -> invocation.out().println("\nBefore that:"));
+        Removal removal = Json.read(ApiErrors.requireSuccess(answer).body(), Removal.class);
+        current.ifPresent(_ -> invocation.out().println("\nBefore that:"));
         new RemovalText(name.toString(), removal).lines().forEach(invocation.out()::println);
-        if (living.isEmpty() && RemovalText.hadNoAgent(removal)) {
+        if (current.isEmpty() && RemovalText.hadNoAgent(removal)) {
             invocation
                     .out()
                     .println(
@@ -107,12 +107,12 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /** The fields of the removal are at the top, where scripts for earlier releases expect them. */
-    private ObjectNode described(Answer removal, Optional<Member> living, Optional<SilentMembers.Silent> silent) {
+    private ObjectNode described(Answer removal, Optional<Member> current, Optional<SilentMembers.Silent> silent) {
         ObjectNode json = removal.status() == NOT_FOUND
                 ? JsonNodeFactory.instance.objectNode().put("memberId", member)
-                : Json.read(Refusal.orAnswer(removal).body(), ObjectNode.class);
-        json.put("inGroup", living.isPresent());
-        living.ifPresent(in -> json.putPOJO("member", in));
+                : Json.read(ApiErrors.requireSuccess(removal).body(), ObjectNode.class);
+        json.put("inGroup", current.isPresent());
+        current.ifPresent(in -> json.putPOJO("member", in));
         silent.ifPresent(one -> json.put("missedHeartbeats", one.missed()));
         return json;
     }

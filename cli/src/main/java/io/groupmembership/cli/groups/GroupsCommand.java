@@ -2,9 +2,9 @@ package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
@@ -56,7 +56,8 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        byte[] body = Refusal.orAnswer(servers.client(invocation).send(consistency.apply(Request.get(ApiPath.GROUPS))))
+        byte[] body = ApiErrors.requireSuccess(
+                        servers.client(invocation).send(consistency.apply(Request.get(ApiPath.GROUPS))))
                 .body();
         List<Groups.Group> groups = Json.read(body, Groups.class).groups().stream()
                 .filter(group -> allNamespaces || group.namespace().equals(namespace.namespace()))

@@ -3,11 +3,11 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.ParentOptions;
+import io.groupmembership.cli.ParentOptionsCheck;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -48,7 +48,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Parameters(paramLabel = "GROUP")
     private String group = "";
@@ -61,19 +61,19 @@ final class GroupsDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ParentOptions.refuse(spec, "gm groups delete GROUP -n NAMESPACE");
-        Request delete = repeat.apply(Request.write("DELETE", ApiPath.group(namespace.namespace(), group), null));
-        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
-        Answer answer = named.client().send(delete);
-        if (Refusal.hasCode(answer, "unknown-group")) {
-            throw new CliFailure(ExitCode.NOT_FOUND, named.doesNotExist());
+        ParentOptionsCheck.refuse(spec, "gm groups delete GROUP -n NAMESPACE");
+        Request delete = idempotency.apply(Request.write("DELETE", ApiPath.group(namespace.namespace(), group), null));
+        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        Answer answer = groupClient.client().send(delete);
+        if (ApiErrors.hasCode(answer, "unknown-group")) {
+            throw new CliFailure(ExitCode.NOT_FOUND, groupClient.missingMessage());
         }
         if (answer.status() == METHOD_NOT_ALLOWED) {
             throw new CliFailure(
                     ExitCode.CONFLICT,
                     answer.server() + " runs an older release that can't delete groups: upgrade all nodes first");
         }
-        Refusal.orAnswer(answer);
+        ApiErrors.requireSuccess(answer);
         invocation
                 .out()
                 .println(

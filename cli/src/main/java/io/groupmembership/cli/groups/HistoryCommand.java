@@ -4,14 +4,14 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.cli.show.InstantConverter;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
-import io.groupmembership.cli.show.PointInTime;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Removals;
@@ -58,7 +58,7 @@ public final class HistoryCommand implements Callable<Integer> {
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            converter = PointInTime.class,
+            converter = InstantConverter.class,
             description = "Show who led at this time: 03:00 or 2026-01-31T03:00 in this machine's zone, or RFC 3339.")
     private Optional<Instant> at = Optional.empty();
 
@@ -75,33 +75,34 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.USAGE, "--at can't be combined with --since");
         }
         ApiClient client = servers.client(invocation);
-        Optional<NamedGroup> named = group.map(name -> new NamedGroup(client, namespace.namespace(), name));
+        Optional<GroupClient> groupClient = group.map(name -> new GroupClient(client, namespace.namespace(), name));
         if (at.isPresent()) {
-            new LeaderHistory(named.orElseThrow(), invocation, output).showAt(at.get());
+            new LeaderHistory(groupClient.orElseThrow(), invocation, output).showAt(at.get());
         } else if (leaders) {
-            new LeaderHistory(named.orElseThrow(), invocation, output)
+            new LeaderHistory(groupClient.orElseThrow(), invocation, output)
                     .showSince(since.map(Instant.now()::minus).orElse(Instant.MIN));
         } else {
-            showRemovals(client, named);
+            showRemovals(client, groupClient);
         }
         return ExitCode.OK;
     }
 
-    private void showRemovals(ApiClient client, Optional<NamedGroup> named) {
+    private void showRemovals(ApiClient client, Optional<GroupClient> groupClient) {
         Request request = Request.get(
                 group.map(name -> ApiPath.removals(namespace.namespace(), name)).orElse(ApiPath.REMOVALS));
         Request limited = since.map(
                         time -> request.query("since", Instant.now().minus(time).toString()))
                 .orElse(request);
-        byte[] body = Refusal.orAnswer(client.send(limited)).body();
+        byte[] body = ApiErrors.requireSuccess(client.send(limited)).body();
         List<Removals.Removed> removals = Json.read(body, Removals.class).removals().stream()
                 .filter(removal -> removal.namespace().equals(namespace.namespace()))
                 .toList();
         if (removals.isEmpty()) {
-            named.ifPresent(NamedGroup::require);
+            groupClient.ifPresent(GroupClient::requireExists);
         } else {
-            named.filter(NamedGroup::isMissing)
-                    .ifPresent(deleted -> invocation.err().println(deleted.doesNotExist() + " any more"));
+            groupClient
+                    .filter(GroupClient::isMissing)
+                    .ifPresent(deleted -> invocation.err().println(deleted.missingMessage() + " any more"));
         }
         if (output.isJson()) {
             invocation.out().println(Json.pretty(new Removals(removals)));

@@ -3,9 +3,9 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -37,7 +37,7 @@ public final class LeadCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final Waiting waiting = new Waiting();
+    private final MaxWaitOption maxWait = new MaxWaitOption();
 
     @Parameters(index = "0", paramLabel = "GROUP")
     private String group = "";
@@ -52,35 +52,36 @@ public final class LeadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ApiPath.checkMember(member);
-        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
         // nodes of 0.3.0 don't probe the member themselves
-        if (named.silent().stream().anyMatch(silent -> named.isAbout(silent, member))) {
+        if (groupClient.silent().stream().anyMatch(silent -> groupClient.isAbout(silent, member))) {
             throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead does not move");
         }
-        byte[] body = request(named);
+        byte[] body = request(groupClient);
         LeadResponse response = Json.read(body, LeadResponse.class);
         String result = member + " leads " + group + " with token " + response.token();
         if (response.withdrawn()) {
             result = "withdrew the request that " + member + " hands over. If its agent has heard of it, it still does";
         } else {
-            Optional<String> former = named.leader();
-            waiting.until(() -> obstacle(named.leader(), former));
+            Optional<String> former = groupClient.leader();
+            maxWait.awaitCleared(() -> obstacle(groupClient.leader(), former));
         }
         invocation.out().println(output.isJson() ? Json.indent(body) : result);
         return ExitCode.OK;
     }
 
-    private byte[] request(NamedGroup named) {
+    private byte[] request(GroupClient groupClient) {
         String path = ApiPath.group(namespace.namespace(), group) + "/leaders";
-        Answer answer = named.client().send(Request.write("POST", path, Json.write(new LeadRequest(member, null))));
-        if (answer.status() == 405 || Refusal.hasCode(answer, "not-found")) {
-            throw Refusal.olderNode(answer.server(), "gm lead", ", or use gm drain");
+        Answer answer =
+                groupClient.client().send(Request.write("POST", path, Json.write(new LeadRequest(member, null))));
+        if (answer.status() == 405 || ApiErrors.hasCode(answer, "not-found")) {
+            throw ApiErrors.olderNode(answer.server(), "gm lead", ", or use gm drain");
         }
         if (answer.status() == 404) {
-            named.require();
-            throw new CliFailure(ExitCode.NOT_FOUND, "the group " + named + " has no member " + member);
+            groupClient.requireExists();
+            throw new CliFailure(ExitCode.NOT_FOUND, "the group " + groupClient + " has no member " + member);
         }
-        return Refusal.orAnswer(answer).body();
+        return ApiErrors.requireSuccess(answer).body();
     }
 
     private Optional<String> obstacle(Optional<String> leader, Optional<String> former) {

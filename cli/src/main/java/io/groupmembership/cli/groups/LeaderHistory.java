@@ -3,8 +3,8 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Shows who has led a group. Times are in this machine's zone, like those that people ask for. */
-record LeaderHistory(NamedGroup group, Invocation invocation, OutputOption output) {
+record LeaderHistory(GroupClient group, Invocation invocation, OutputOption output) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
 
@@ -63,10 +63,10 @@ record LeaderHistory(NamedGroup group, Invocation invocation, OutputOption outpu
 
     private List<Term> terms() {
         Answer answer = group.client().send(Request.get(ApiPath.group(group.namespace(), group.name()) + "/leaders"));
-        if (Refusal.hasCode(answer, "not-found")) {
-            throw Refusal.olderNode(answer.server(), "a record of leaders", "");
+        if (ApiErrors.hasCode(answer, "not-found")) {
+            throw ApiErrors.olderNode(answer.server(), "a record of leaders", "");
         }
-        Leaders leaders = Json.read(Refusal.orAnswer(answer).body(), Leaders.class);
+        Leaders leaders = Json.read(ApiErrors.requireSuccess(answer).body(), Leaders.class);
         if (!leaders.recorded()) {
             throw new CliFailure(
                     ExitCode.CONFLICT,

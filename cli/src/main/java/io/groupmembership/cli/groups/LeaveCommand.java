@@ -44,7 +44,7 @@ public final class LeaveCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Parameters(index = "0", paramLabel = "GROUP")
     private String group = "";
@@ -69,10 +69,10 @@ public final class LeaveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Request leave =
-                repeat.apply(Request.write("DELETE", ApiPath.member(namespace.namespace(), group, member), null));
+                idempotency.apply(Request.write("DELETE", ApiPath.member(namespace.namespace(), group, member), null));
         Request guarded =
                 incarnation.map(n -> leave.query("incarnation", n.toString())).orElse(leave);
-        Answer answer = new NamedGroup(servers.client(invocation), namespace.namespace(), group).ask(guarded);
+        Answer answer = new GroupClient(servers.client(invocation), namespace.namespace(), group).send(guarded);
         if (answer.body().length == 0) {
             invocation
                     .out()

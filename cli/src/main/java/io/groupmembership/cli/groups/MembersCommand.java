@@ -3,13 +3,13 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
@@ -59,7 +59,7 @@ public final class MembersCommand implements Callable<Integer> {
     public Integer call() {
         Request request = selector.apply(consistency.apply(Request.get(ApiPath.group(namespace.namespace(), group))));
         ApiClient client = servers.client(invocation);
-        byte[] body = Refusal.orAnswer(client.send(request)).body();
+        byte[] body = ApiErrors.requireSuccess(client.send(request)).body();
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));
             return ExitCode.OK;
@@ -70,10 +70,10 @@ public final class MembersCommand implements Callable<Integer> {
                 .err()
                 .println("view " + view.view() + ", "
                         + (selector.isGiven()
-                                ? Count.of(count, "matching member")
-                                : Count.of(count, "member") + leader(view)));
-        NamedGroup named = new NamedGroup(client, namespace.namespace(), group);
-        List<String> kept = named.keptDrains();
+                                ? Plural.of(count, "matching member")
+                                : Plural.of(count, "member") + leader(view)));
+        GroupClient groupClient = new GroupClient(client, namespace.namespace(), group);
+        List<String> kept = groupClient.keptDrains();
         if (!kept.isEmpty()) {
             invocation.err().println("drained until gm drain --undo: " + String.join(", ", kept));
         }
@@ -81,8 +81,9 @@ public final class MembersCommand implements Callable<Integer> {
                         client, ApiPath.group(namespace.namespace(), group) + "/problems")
                 .problems();
         problems.forEach(problem -> invocation.err().println(ProblemReport.line(problem)));
-        Set<Long> silent =
-                named.silent().stream().map(SilentMembers.Silent::incarnation).collect(Collectors.toSet());
+        Set<Long> silent = groupClient.silent().stream()
+                .map(SilentMembers.Silent::incarnation)
+                .collect(Collectors.toSet());
         List<String> columns = new ArrayList<>(List.of("MEMBER", "ADDRESS", "INCARNATION", "MONITOR", "STATE"));
         if (output.isWide()) {
             columns.addAll(List.of("LEASE", "METADATA"));

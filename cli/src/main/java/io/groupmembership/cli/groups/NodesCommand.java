@@ -2,8 +2,8 @@ package io.groupmembership.cli.groups;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -43,7 +43,7 @@ public final class NodesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String path = node.map(ApiPath::nodeMembers).orElse(ApiPath.NODES);
-        byte[] body = Refusal.orAnswer(servers.client(invocation).send(consistency.apply(Request.get(path))))
+        byte[] body = ApiErrors.requireSuccess(servers.client(invocation).send(consistency.apply(Request.get(path))))
                 .body();
         if (output.isJson()) {
             invocation.out().println(Json.indent(body));

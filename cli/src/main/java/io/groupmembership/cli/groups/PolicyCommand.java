@@ -4,10 +4,10 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
@@ -41,7 +41,7 @@ public final class PolicyCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Parameters(paramLabel = "GROUP")
     private String group = "";
@@ -97,9 +97,9 @@ public final class PolicyCommand implements Callable<Integer> {
         }
         ApiClient client = servers.client(invocation);
         String path = ApiPath.policy(namespace.namespace(), group);
-        byte[] body = Refusal.orAnswer(client.send(Request.get(path))).body();
-        NamedGroup named = new NamedGroup(client, namespace.namespace(), group);
-        boolean missing = named.isMissing();
+        byte[] body = ApiErrors.requireSuccess(client.send(Request.get(path))).body();
+        GroupClient groupClient = new GroupClient(client, namespace.namespace(), group);
+        boolean missing = groupClient.isMissing();
         boolean changes = interval != null
                 || misses.isPresent()
                 || maxMembers.isPresent()
@@ -110,7 +110,8 @@ public final class PolicyCommand implements Callable<Integer> {
         if (changes) {
             Policy before = Json.read(body, Policy.class);
             Policy changed = changed(before);
-            byte[] answer = Refusal.orAnswer(client.send(repeat.apply(Request.write("PUT", path, Json.write(changed)))))
+            byte[] answer = ApiErrors.requireSuccess(
+                            client.send(idempotency.apply(Request.write("PUT", path, Json.write(changed)))))
                     .body();
             body = answer.length == 0 ? Json.write(changed) : answer;
             if (before.outlastMillis() != null && changed.outlastMillis() == null && !endsOutlast) {
@@ -121,7 +122,12 @@ public final class PolicyCommand implements Callable<Integer> {
             }
         }
         if (missing) {
-            invocation.err().println(changes ? named.created() : named.doesNotExist() + ": this is the default policy");
+            invocation
+                    .err()
+                    .println(
+                            changes
+                                    ? groupClient.createdMessage()
+                                    : groupClient.missingMessage() + ": this is the default policy");
         }
         Policy policy = Json.read(body, Policy.class);
         if (policy.warning() != null) {
@@ -142,12 +148,12 @@ public final class PolicyCommand implements Callable<Integer> {
             if (Boolean.TRUE.equals(policy.preempt())) {
                 invocation.out().println("a member with a higher priority takes the lead back");
             }
-            price(policy).forEach(invocation.out()::println);
+            describeOutlast(policy).forEach(invocation.out()::println);
         }
         return ExitCode.OK;
     }
 
-    private static List<String> price(Policy policy) {
+    private static List<String> describeOutlast(Policy policy) {
         Long outlastMillis = policy.outlastMillis();
         if (outlastMillis == null) {
             return List.of();

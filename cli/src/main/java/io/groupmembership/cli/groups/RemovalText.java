@@ -1,6 +1,6 @@
 package io.groupmembership.cli.groups;
 
-import io.groupmembership.cli.show.Count;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.RemovalReason;
@@ -89,13 +89,13 @@ final class RemovalText {
         if (silent != null && monitored != null) {
             parts.add(silent + " of " + monitored + " monitored members silent");
         } else if (silent != null) {
-            parts.add(Count.of(silent, "member") + " silent");
+            parts.add(Plural.of(silent, "member") + " silent");
         } else if (monitored != null) {
-            parts.add(Count.of(monitored, "member"));
+            parts.add(Plural.of(monitored, "member"));
         }
         Long acks = figures.remove("acksLastWindow");
         if (acks != null) {
-            parts.add(Count.of(acks, "answer") + " in the last 5 s");
+            parts.add(Plural.of(acks, "answer") + " in the last 5 s");
         }
         Long lagMillis = figures.remove("loopLagMillis");
         if (lagMillis != null) {

@@ -3,14 +3,14 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -55,7 +55,7 @@ public final class ShardsCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Parameters(paramLabel = "GROUP")
     private String group = "";
@@ -99,26 +99,27 @@ public final class ShardsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String path = ApiPath.shards(namespace.namespace(), group);
-        NamedGroup named = new NamedGroup(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
         if (count.isPresent()) {
             if (key.isPresent()) {
                 throw new CliFailure(ExitCode.USAGE, "--count can't be combined with --key or --owner-of");
             }
-            boolean missing = named.isMissing();
-            byte[] body =
-                    send(named, repeat.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
+            boolean missing = groupClient.isMissing();
+            byte[] body = send(
+                    groupClient,
+                    idempotency.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
             if (missing) {
-                invocation.err().println(count.get() > 0 ? named.created() : named.doesNotExist());
+                invocation.err().println(count.get() > 0 ? groupClient.createdMessage() : groupClient.missingMessage());
             }
             invocation
                     .out()
-                    .println(output.isJson() ? Json.indent(body) : group + " has " + Count.of(count.get(), "shard"));
+                    .println(output.isJson() ? Json.indent(body) : group + " has " + Plural.of(count.get(), "shard"));
             return ExitCode.OK;
         }
-        byte[] body = send(named, Request.get(path));
+        byte[] body = send(groupClient, Request.get(path));
         ShardTable table = Json.read(body, ShardTable.class);
         if (table.count() == 0) {
-            named.require();
+            groupClient.requireExists();
         }
         if (table.count() == 0 && (key.isPresent() || !output.isJson())) {
             throw new CliFailure(
@@ -136,12 +137,12 @@ public final class ShardsCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static byte[] send(NamedGroup named, Request request) {
-        Answer answer = named.client().send(request);
-        if (Refusal.hasCode(answer, "not-found")) {
-            throw Refusal.olderNode(answer.server(), "shards", "");
+    private static byte[] send(GroupClient groupClient, Request request) {
+        Answer answer = groupClient.client().send(request);
+        if (ApiErrors.hasCode(answer, "not-found")) {
+            throw ApiErrors.olderNode(answer.server(), "shards", "");
         }
-        return Refusal.orAnswer(answer).body();
+        return ApiErrors.requireSuccess(answer).body();
     }
 
     private void showKey(ShardTable table, String text) {
@@ -156,12 +157,12 @@ public final class ShardsCommand implements Callable<Integer> {
                     .row(text, shard, Objects.requireNonNullElse(memberId, ""), Objects.requireNonNullElse(address, ""))
                     .print(invocation.out());
             if (owner.isEmpty()) {
-                invocation.err().println("shard " + shard + " has no owner" + why(table));
+                invocation.err().println("shard " + shard + " has no owner" + problemSuffix(table));
             }
         }
     }
 
-    private static String why(ShardTable table) {
+    private static String problemSuffix(ShardTable table) {
         return table.problem() == null
                 ? ""
                 : ": " + Table.printable(table.problem().detail());
@@ -171,8 +172,8 @@ public final class ShardsCommand implements Callable<Integer> {
         String moving = table.moving() == 0 ? "" : ", " + table.moving() + " moving";
         invocation
                 .out()
-                .println(group + ": " + table.owned() + " of " + Count.of(table.count(), "shard") + " owned" + moving
-                        + why(table));
+                .println(group + ": " + table.owned() + " of " + Plural.of(table.count(), "shard") + " owned" + moving
+                        + problemSuffix(table));
         Optional.ofNullable(table.failing()).map(Table::printable).ifPresent(invocation.out()::println);
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {

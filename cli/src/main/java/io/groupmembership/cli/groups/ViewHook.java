@@ -17,27 +17,27 @@ import java.util.function.Supplier;
  * give one more run. A run that fails is repeated, because the last view must take effect even if no other follows.
  */
 final class ViewHook {
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
     private final String command;
-    private final Duration limit;
+    private final Duration timeout;
     private final Supplier<byte[]> latestView;
-    private final Consumer<String> remarks;
+    private final Consumer<String> warnings;
     private byte[] applied = new byte[0];
     private boolean changed;
     private boolean ended;
 
     /** @param latestView may throw {@link CliFailure} */
-    ViewHook(String command, Duration limit, Supplier<byte[]> latestView, Consumer<String> remarks) {
+    ViewHook(String command, Duration timeout, Supplier<byte[]> latestView, Consumer<String> warnings) {
         this.command = command;
-        this.limit = limit;
+        this.timeout = timeout;
         this.latestView = latestView;
-        this.remarks = remarks;
+        this.warnings = warnings;
     }
 
     /** Can be called from any thread. */
-    synchronized void changed() {
+    synchronized void onChange() {
         changed = true;
         notifyAll();
     }
@@ -50,18 +50,18 @@ final class ViewHook {
 
     /** Runs until {@link #end}, and the run for the last change. Throws if that run has failed. */
     void run() throws InterruptedException {
-        Duration pause = Duration.ZERO;
-        while (awaitChange(pause)) {
+        Duration backoff = Duration.ZERO;
+        while (awaitChange(backoff)) {
             try {
                 apply(latestView.get());
-                pause = Duration.ZERO;
+                backoff = Duration.ZERO;
             } catch (CliFailure e) {
                 if (isOver()) {
                     throw e;
                 }
-                pause = Duration.ofSeconds(
-                        Math.clamp(2 * pause.toSeconds(), SHORTEST_PAUSE.toSeconds(), LONGEST_PAUSE.toSeconds()));
-                remarks.accept(e.line() + "; trying again in " + pause.toSeconds() + " s");
+                backoff = Duration.ofSeconds(
+                        Math.clamp(2 * backoff.toSeconds(), MIN_BACKOFF.toSeconds(), MAX_BACKOFF.toSeconds()));
+                warnings.accept(e.line() + "; trying again in " + backoff.toSeconds() + " s");
             }
         }
     }
@@ -73,14 +73,14 @@ final class ViewHook {
     /**
      * Returns whether to run.
      *
-     * @param pause zero unless the last run has failed
+     * @param backoff zero unless the last run has failed
      */
-    private synchronized boolean awaitChange(Duration pause) throws InterruptedException {
-        long endNanos = System.nanoTime() + pause.toNanos();
-        while (!changed && !ended && (pause.isZero() || endNanos - System.nanoTime() > 0)) {
-            TimeUnit.NANOSECONDS.timedWait(this, pause.isZero() ? Long.MAX_VALUE : endNanos - System.nanoTime());
+    private synchronized boolean awaitChange(Duration backoff) throws InterruptedException {
+        long endNanos = System.nanoTime() + backoff.toNanos();
+        while (!changed && !ended && (backoff.isZero() || endNanos - System.nanoTime() > 0)) {
+            TimeUnit.NANOSECONDS.timedWait(this, backoff.isZero() ? Long.MAX_VALUE : endNanos - System.nanoTime());
         }
-        boolean runs = changed || !pause.isZero();
+        boolean runs = changed || !backoff.isZero();
         changed = false;
         return runs;
     }
@@ -101,11 +101,11 @@ final class ViewHook {
         }
         // on another thread, because the command may never read it
         Thread.ofPlatform().daemon().start(() -> write(view, shell));
-        if (!shell.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!shell.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             List<ProcessHandle> children = shell.descendants().toList();
             shell.toHandle().destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);
-            throw new CliFailure(ExitCode.ERROR, "the command was killed after " + DurationText.of(limit.toMillis()));
+            throw new CliFailure(ExitCode.ERROR, "the command was killed after " + DurationText.of(timeout.toMillis()));
         }
         if (shell.exitValue() != 0) {
             throw new CliFailure(ExitCode.ERROR, "the command exited with " + shell.exitValue());

@@ -6,11 +6,11 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.FollowedStream;
-import io.groupmembership.cli.http.FollowedStream.SseEvent;
+import io.groupmembership.cli.http.EventStreamFollower;
+import io.groupmembership.cli.http.EventStreamFollower.SseEvent;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class WatchCommand implements Callable<Integer> {
     /** Long enough for a cluster to restart, so that the watch continues. */
-    private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(60);
+    private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
@@ -85,7 +85,7 @@ public final class WatchCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "Kill a run after this time (default 1m).")
-    private Duration hookLimit = Duration.ofMinutes(1);
+    private Duration hookTimeout = Duration.ofMinutes(1);
 
     private long seen;
 
@@ -111,12 +111,12 @@ public final class WatchCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (invocation.out() instanceof StandardOutput output) {
-            output.endProcessWithReader();
+            output.exitWhenPipeCloses();
         }
-        stream(target, OUTAGE_LIMIT).follow(request, event -> {
+        stream(target, OUTAGE_TIMEOUT).follow(request, event -> {
             boolean goesOn = show(event);
             if (seen == 1) {
-                group.ifPresent(name -> sayIfMissing(target, name, event));
+                group.ifPresent(name -> warnIfMissing(target, name, event));
             }
             return goesOn;
         });
@@ -124,27 +124,28 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     /** Its stream begins with an empty view, like that of a group that exists. */
-    private void sayIfMissing(ServerOptions.Target target, String name, SseEvent first) {
-        NamedGroup named = new NamedGroup(
+    private void warnIfMissing(ServerOptions.Target target, String name, SseEvent first) {
+        GroupClient groupClient = new GroupClient(
                 new ApiClient(target.connector(), target.servers(), servers.timeout()), namespace.namespace(), name);
-        if (first.data().contains("\"members\":[]") && named.isMissing()) {
-            invocation.err().println(named.doesNotExist() + ": waiting for its first member");
+        if (first.data().contains("\"members\":[]") && groupClient.isMissing()) {
+            invocation.err().println(groupClient.missingMessage() + ": waiting for its first member");
         }
     }
 
-    private FollowedStream stream(ServerOptions.Target target, Duration outageLimit) {
-        return new FollowedStream(target.connector(), target.servers(), outageLimit, from, invocation.err()::println);
+    private EventStreamFollower stream(ServerOptions.Target target, Duration outageTimeout) {
+        return new EventStreamFollower(
+                target.connector(), target.servers(), outageTimeout, from, invocation.err()::println);
     }
 
     /** A hook keeps a balancer's settings up to date, so it outlasts any outage. */
     private void runHook(ServerOptions.Target target, Request watch, String name) throws InterruptedException {
         ApiClient client = new ApiClient(target.connector(), target.servers(), servers.timeout());
-        ViewHook runs =
-                new ViewHook(hook.orElseThrow(), hookLimit, () -> latestView(client, name), invocation.err()::println);
+        ViewHook runs = new ViewHook(
+                hook.orElseThrow(), hookTimeout, () -> latestView(client, name), invocation.err()::println);
         FutureTask<Void> following = new FutureTask<>(() -> {
             try {
                 stream(target, Duration.ofDays(36_500)).follow(watch, _ -> {
-                    runs.changed();
+                    runs.onChange();
                     return ++seen < events;
                 });
                 return null;
@@ -164,9 +165,9 @@ public final class WatchCommand implements Callable<Integer> {
     /** A group that does not exist is empty, as in its stream. */
     private byte[] latestView(ApiClient client, String name) {
         Answer answer = client.send(selector.apply(Request.get(ApiPath.group(namespace.namespace(), name))));
-        return answer.status() == 404 && Refusal.problem(answer).isPresent()
+        return answer.status() == 404 && ApiErrors.problem(answer).isPresent()
                 ? Json.write(new View(namespace.namespace(), name, 0, null, List.of()))
-                : Refusal.orAnswer(answer).body();
+                : ApiErrors.requireSuccess(answer).body();
     }
 
     private boolean show(SseEvent event) {
@@ -183,16 +184,16 @@ public final class WatchCommand implements Callable<Integer> {
         return switch (event.type()) {
             case "view" -> {
                 ViewChange change = Json.read(data, ViewChange.class);
-                yield output.isWide() ? ChangeLine.detailed(change) : ChangeLine.of(change);
+                yield output.isWide() ? ViewChangeText.detailed(change) : ViewChangeText.of(change);
             }
             case "snapshot" ->
                 Json.read(data, JsonNode.class).has("members")
-                        ? ChangeLine.of(Json.read(data, View.class))
+                        ? ViewChangeText.of(Json.read(data, View.class))
                         : "snapshot   " + event.data();
             case "reset" ->
                 "reset: some events are lost, starting over"
                         + (Json.read(data, JsonNode.class).has("members")
-                                ? "   " + ChangeLine.of(Json.read(data, View.class))
+                                ? "   " + ViewChangeText.of(Json.read(data, View.class))
                                 : "");
             default -> event.type() + "   " + event.data();
         };

@@ -21,18 +21,18 @@ public final class ApiClient {
     private final NodeCalls calls;
 
     /** For servers without TLS; sends no credentials. */
-    public ApiClient(List<URI> servers, Duration limit) {
-        this(Connector.PLAIN, servers, limit);
+    public ApiClient(List<URI> servers, Duration timeout) {
+        this(Connector.PLAIN, servers, timeout);
     }
 
     /**
      * @param servers base URLs, at least one
-     * @param limit for one {@link #send}, including all attempts
+     * @param timeout for one {@link #send}, including all attempts
      */
-    public ApiClient(Connector connector, List<URI> servers, Duration limit) {
+    public ApiClient(Connector connector, List<URI> servers, Duration timeout) {
         this.connector = connector;
         this.servers = List.copyOf(servers);
-        this.calls = new NodeCalls(connector, this::servers, limit, NodeCalls.Retry.WHILE_BUSY);
+        this.calls = new NodeCalls(connector, this::servers, timeout, NodeCalls.Retry.WHILE_BUSY);
     }
 
     public List<URI> servers() {
@@ -48,14 +48,14 @@ public final class ApiClient {
         try {
             return calls.send(request);
         } catch (NotServedException e) {
-            throw explained(request, e.failures());
+            throw toFailure(request, e.failures());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliFailure(ExitCode.ERROR, "interrupted");
         }
     }
 
-    private CliFailure explained(Request request, List<Failure> failures) {
+    private CliFailure toFailure(Request request, List<Failure> failures) {
         Optional<Answer> refusal = Optional.empty();
         Optional<URI> unanswered = Optional.empty();
         Optional<ConnectionProblem> problem = Optional.empty();
@@ -67,20 +67,22 @@ public final class ApiClient {
                 problem = problem.or(() -> connector.problem(failure.server(), cause));
             }
         }
-        String unknown = unanswered.isPresent() ? Refusal.unknownOutcome(request) : "";
+        String unknown = unanswered.isPresent() ? ApiErrors.unknownOutcome(request) : "";
         if (refusal.isPresent() && unknown.isEmpty()) {
-            return Refusal.of(refusal.get());
+            return ApiErrors.toFailure(refusal.get());
         }
         if (problem.isPresent()) {
-            return Refusal.notUnderstood(problem.get(), unknown);
+            return ApiErrors.connectionFailed(problem.get(), unknown);
         }
-        return unanswered.map(server -> Refusal.unanswered(server, unknown)).orElseGet(() -> Refusal.noServer(servers));
+        return unanswered
+                .map(server -> ApiErrors.unanswered(server, unknown))
+                .orElseGet(() -> ApiErrors.noServer(servers));
     }
 
     /** Sends a request once. Returns empty if there was no response; the outcome is then unknown. */
-    public static Optional<Answer> once(Connector connector, URI server, Request request, Duration limit) {
+    public static Optional<Answer> sendOnce(Connector connector, URI server, Request request, Duration timeout) {
         try {
-            return Optional.of(connector.send(server, request, limit));
+            return Optional.of(connector.send(server, request, timeout));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -88,8 +90,8 @@ public final class ApiClient {
 
     /** Opens a connection and sends the request, without waiting for the response. */
     public static HttpURLConnection open(
-            Connector connector, URI server, Request request, Duration connectLimit, Duration readLimit)
+            Connector connector, URI server, Request request, Duration connectTimeout, Duration readTimeout)
             throws IOException {
-        return connector.begin(server, request, connectLimit, readLimit);
+        return connector.begin(server, request, connectTimeout, readTimeout);
     }
 }

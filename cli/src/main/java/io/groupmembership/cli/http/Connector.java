@@ -40,8 +40,8 @@ public final class Connector implements Transport {
     /** Without TLS and without credentials. */
     public static final Connector PLAIN = new Connector(Optional.empty(), Optional.empty(), Optional.empty());
 
-    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     static {
         // allows us to set Host: by default HttpURLConnection sends the address that it connects to, not the server's
@@ -52,12 +52,12 @@ public final class Connector implements Transport {
     private final Optional<TlsFiles> files;
     private final Optional<String> serverName;
     private final Optional<Supplier<String>> token;
-    private final Lookup lookup;
+    private final HostResolver lookup;
     private @Nullable SSLContext context;
 
     /** Resolves a name to addresses. */
     @FunctionalInterface
-    interface Lookup {
+    interface HostResolver {
         InetAddress[] addressesOf(String host) throws UnknownHostException;
     }
 
@@ -70,7 +70,11 @@ public final class Connector implements Transport {
         this(files, serverName, token, InetAddress::getAllByName);
     }
 
-    Connector(Optional<TlsFiles> files, Optional<String> serverName, Optional<Supplier<String>> token, Lookup lookup) {
+    Connector(
+            Optional<TlsFiles> files,
+            Optional<String> serverName,
+            Optional<Supplier<String>> token,
+            HostResolver lookup) {
         this.files = files;
         this.serverName = serverName;
         this.token = token;
@@ -78,8 +82,8 @@ public final class Connector implements Transport {
     }
 
     /** The base URL of a server given as host and port only: https if there is a CA to trust. */
-    public URI url(HostPort place) {
-        return URI.create(scheme() + "://" + place);
+    public URI url(HostPort hostPort) {
+        return URI.create(scheme() + "://" + hostPort);
     }
 
     public Optional<TlsFiles> files() {
@@ -100,16 +104,16 @@ public final class Connector implements Transport {
     }
 
     @Override
-    public Answer send(URI server, Request request, Duration limit) throws IOException {
-        Opened opened = open(server, request, limit);
+    public Answer send(URI server, Request request, Duration timeout) throws IOException {
+        Opened opened = open(server, request, timeout);
         try (InputStream body = opened.body()) {
             return new Answer(server, opened.status(), opened.headers(), body.readAllBytes());
         }
     }
 
     @Override
-    public Opened open(URI server, Request request, Duration silenceLimit) throws IOException {
-        HttpURLConnection connection = begin(server, request, silenceLimit, silenceLimit);
+    public Opened open(URI server, Request request, Duration silenceTimeout) throws IOException {
+        HttpURLConnection connection = begin(server, request, silenceTimeout, silenceTimeout);
         try {
             int status = connection.getResponseCode();
             InputStream body = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
@@ -129,11 +133,12 @@ public final class Connector implements Transport {
     }
 
     /** Connects and sends the request, without waiting for the response. */
-    HttpURLConnection begin(URI server, Request request, Duration connectLimit, Duration readLimit) throws IOException {
-        Duration limit = connectLimit.compareTo(CONNECT_LIMIT) < 0 ? connectLimit : CONNECT_LIMIT;
+    HttpURLConnection begin(URI server, Request request, Duration connectTimeout, Duration readTimeout)
+            throws IOException {
+        Duration timeout = connectTimeout.compareTo(CONNECT_TIMEOUT) < 0 ? connectTimeout : CONNECT_TIMEOUT;
         HttpURLConnection connection;
         try {
-            connection = connect(server, request.path(), limit, opened -> prepare(opened, request, readLimit));
+            connection = connect(server, request.path(), timeout, opened -> prepare(opened, request, readTimeout));
         } catch (IOException e) {
             throw new NotSentException(e);
         }
@@ -149,8 +154,9 @@ public final class Connector implements Transport {
         }
     }
 
-    private static void prepare(HttpURLConnection connection, Request request, Duration readLimit) throws IOException {
-        connection.setReadTimeout((int) Math.min(readLimit.toMillis(), Integer.MAX_VALUE));
+    private static void prepare(HttpURLConnection connection, Request request, Duration readTimeout)
+            throws IOException {
+        connection.setReadTimeout((int) Math.min(readTimeout.toMillis(), Integer.MAX_VALUE));
         connection.setRequestMethod(request.method());
         connection.setRequestProperty("Accept", "*/*");
         request.allHeaders().forEach(connection::setRequestProperty);
@@ -170,7 +176,7 @@ public final class Connector implements Transport {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(at + path).toURL().openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(new LimitedSockets(context().getSocketFactory(), name, ReloadingTls.PROTOCOL));
+            https.setSSLSocketFactory(new TlsSocketFactory(context().getSocketFactory(), name, ReloadingTls.PROTOCOL));
         }
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
@@ -188,17 +194,17 @@ public final class Connector implements Transport {
      * Connects to a server, but sends nothing yet. If its name has several addresses, all are tried: HttpURLConnection
      * by itself tries only the first.
      *
-     * @param limit shared by the addresses
+     * @param timeout shared by the addresses
      */
-    public HttpURLConnection connect(URI server, String path, Duration limit, Preparation preparation)
+    public HttpURLConnection connect(URI server, String path, Duration timeout, Preparation preparation)
             throws IOException {
-        HostPort place = place(server);
-        InetAddress[] addresses = lookup.addressesOf(place.host());
-        int millis = (int) Math.max(SHORTEST_ATTEMPT.toMillis(), limit.toMillis() / addresses.length);
-        IOException failure = new UnknownHostException(place.host());
+        HostPort hostPort = hostPort(server);
+        InetAddress[] addresses = lookup.addressesOf(hostPort.host());
+        int millis = (int) Math.max(MIN_ATTEMPT_TIMEOUT.toMillis(), timeout.toMillis() / addresses.length);
+        IOException failure = new UnknownHostException(hostPort.host());
         for (InetAddress address : addresses) {
             HttpURLConnection connection =
-                    addresses.length == 1 ? open(server, path) : openAt(address, server, place, path);
+                    addresses.length == 1 ? open(server, path) : openAt(address, server, hostPort, path);
             connection.setConnectTimeout(millis);
             preparation.prepare(connection);
             try {
@@ -214,29 +220,30 @@ public final class Connector implements Transport {
         throw failure;
     }
 
-    private HttpURLConnection openAt(InetAddress address, URI server, HostPort place, String path) throws IOException {
-        HostPort at = new HostPort(address.getHostAddress(), place.port());
+    private HttpURLConnection openAt(InetAddress address, URI server, HostPort hostPort, String path)
+            throws IOException {
+        HostPort at = new HostPort(address.getHostAddress(), hostPort.port());
         HttpURLConnection connection = open(
                 URI.create(server.getScheme() + "://" + at + server.getRawPath()),
-                serverName.or(() -> Optional.of(place.host())),
+                serverName.or(() -> Optional.of(hostPort.host())),
                 path);
-        connection.setRequestProperty("Host", place.toString());
+        connection.setRequestProperty("Host", hostPort.toString());
         return connection;
     }
 
     /** A connected socket; if the server's URL says https, the handshake is done. */
-    public Socket socket(URI server, Duration connectLimit, Duration readLimit) throws IOException {
-        HostPort place = place(server);
-        Socket socket = connected(place, connectLimit);
+    public Socket socket(URI server, Duration connectTimeout, Duration readTimeout) throws IOException {
+        HostPort hostPort = hostPort(server);
+        Socket socket = connected(hostPort, connectTimeout);
         try {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) readLimit.toMillis());
+            socket.setSoTimeout((int) readTimeout.toMillis());
             if (!isTls(server)) {
                 return socket;
             }
             SSLSocket tls = (SSLSocket) context()
                     .getSocketFactory()
-                    .createSocket(socket, serverName.orElse(place.host()), place.port(), true);
+                    .createSocket(socket, serverName.orElse(hostPort.host()), hostPort.port(), true);
             SSLParameters parameters = ReloadingTls.limited(tls.getSSLParameters());
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             tls.setSSLParameters(parameters);
@@ -248,12 +255,12 @@ public final class Connector implements Transport {
         }
     }
 
-    private Socket connected(HostPort place, Duration limit) throws IOException {
-        IOException failure = new UnknownHostException(place.host());
-        for (InetAddress address : lookup.addressesOf(place.host())) {
+    private Socket connected(HostPort hostPort, Duration timeout) throws IOException {
+        IOException failure = new UnknownHostException(hostPort.host());
+        for (InetAddress address : lookup.addressesOf(hostPort.host())) {
             Socket socket = new Socket(Proxy.NO_PROXY);
             try {
-                socket.connect(new InetSocketAddress(address, place.port()), (int) limit.toMillis());
+                socket.connect(new InetSocketAddress(address, hostPort.port()), (int) timeout.toMillis());
                 return socket;
             } catch (IOException e) {
                 socket.close();
@@ -278,7 +285,7 @@ public final class Connector implements Transport {
     }
 
     /** Does not use {@link URI#getHost}, which rejects names with an underscore, such as those of containers. */
-    private static HostPort place(URI server) {
+    private static HostPort hostPort(URI server) {
         String authority = String.valueOf(server.getRawAuthority());
         boolean hasPort = authority.lastIndexOf(':') > authority.lastIndexOf(']');
         return HostPort.parse(hasPort ? authority : authority + (isTls(server) ? ":443" : ":80"));

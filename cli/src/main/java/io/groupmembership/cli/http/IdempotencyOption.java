@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** The idempotency key of a write. However often a write is sent, the nodes apply it once per key. */
 public final class IdempotencyOption {
-    private static final int LONGEST = 128;
+    private static final int MAX_LENGTH = 128;
 
     @Option(
             names = "--idempotency-key",
@@ -24,10 +24,10 @@ public final class IdempotencyOption {
     }
 
     private static String checked(String text) {
-        if (text.isEmpty() || text.length() > LONGEST || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+        if (text.isEmpty() || text.length() > MAX_LENGTH || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new CliFailure(
                     ExitCode.USAGE,
-                    "--idempotency-key: must be 1 to " + LONGEST + " letters, digits or other printable ASCII"
+                    "--idempotency-key: must be 1 to " + MAX_LENGTH + " letters, digits or other printable ASCII"
                             + " characters");
         }
         return text;

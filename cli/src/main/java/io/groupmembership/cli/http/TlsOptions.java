@@ -57,22 +57,22 @@ public final class TlsOptions {
      */
     public Connector connector(Invocation invocation, Optional<TlsFiles> local) {
         Optional<Path> token = given(invocation, tokenFile, "GM_TOKEN_FILE");
-        Optional<Path> shown = given(invocation, certificate, "GM_CERTIFICATE");
-        Optional<Path> itsKey = given(invocation, key, "GM_KEY");
-        if (shown.isPresent() != itsKey.isPresent()) {
+        Optional<Path> certificateFile = given(invocation, certificate, "GM_CERTIFICATE");
+        Optional<Path> keyFile = given(invocation, key, "GM_KEY");
+        if (certificateFile.isPresent() != keyFile.isPresent()) {
             throw new CliFailure(
                     ExitCode.USAGE,
-                    shown.isPresent()
+                    certificateFile.isPresent()
                             ? "--key: is required with --certificate"
                             : "--certificate: is required with --key");
         }
         Optional<Path> trusted = given(invocation, ca, "GM_CA").or(() -> local.map(TlsFiles::ca));
-        if (trusted.isEmpty() && shown.isPresent()) {
+        if (trusted.isEmpty() && certificateFile.isPresent()) {
             throw new CliFailure(ExitCode.USAGE, "--ca: is required with --certificate");
         }
-        boolean itself = shown.isPresent() || token.isPresent();
-        Optional<TlsFiles> files = trusted.map(file -> itself
-                ? new TlsFiles(file, shown, itsKey)
+        boolean hasOwnCredentials = certificateFile.isPresent() || token.isPresent();
+        Optional<TlsFiles> files = trusted.map(file -> hasOwnCredentials
+                ? new TlsFiles(file, certificateFile, keyFile)
                 : new TlsFiles(file, local.flatMap(TlsFiles::certificate), local.flatMap(TlsFiles::key)));
         return new Connector(
                 files,

@@ -32,7 +32,7 @@ public record AdminPort(URI server, Connector connector, Process forward) implem
             throws IOException {
         ObjectName name = ObjectName.parse("--kubernetes", named);
         Kubectl kubectl = new Kubectl(invocation.environment(), context);
-        ClusterObject cluster = new ClusterWatch(kubectl, name, _ -> {}).look();
+        ClusterObject cluster = new ClusterPoller(kubectl, name, _ -> {}).fetch();
         ClusterObject.Node node = cluster.status().nodes().stream()
                 .filter(one -> "leader".equals(one.role()) || "follower".equals(one.role()))
                 .findFirst()
@@ -65,7 +65,7 @@ public record AdminPort(URI server, Connector connector, Process forward) implem
                         .getBytes(StandardCharsets.UTF_8),
                 Secret.class);
         TlsFiles files = new TlsFiles(
-                KubernetesCluster.authorities(kubectl, namespace, name),
+                KubernetesCluster.downloadCaBundle(kubectl, namespace, name),
                 Optional.of(file(secret, secretName, "tls.crt")),
                 Optional.of(file(secret, secretName, "tls.key")));
         return new Connector(Optional.of(files), Optional.of(name + "." + namespace + ".svc"), Optional.empty());

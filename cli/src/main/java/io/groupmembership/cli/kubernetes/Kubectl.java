@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 
 /** Runs kubectl, which supports all kinds of kubeconfigs, in one context. */
 public final class Kubectl {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final int LARGEST_ANSWER_BYTES = 1 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final int MAX_OUTPUT_BYTES = 1 << 20;
     private static final Pattern FORWARDED = Pattern.compile("Forwarding from 127\\.0\\.0\\.1:(\\d+) -> .*");
 
     /** Runs a program until it ends, or the input of this script does: when gm ends, even if it is killed. */
@@ -63,8 +63,8 @@ public final class Kubectl {
             process.getOutputStream().close();
             CompletableFuture<String> output = read(process.getInputStream());
             CompletableFuture<String> errors = read(process.getErrorStream());
-            if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw failed(arguments, "no answer after " + LIMIT.toSeconds() + " s");
+            if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw failed(arguments, "no answer after " + TIMEOUT.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
                 throw failed(arguments, lastLine(errors.get(1, TimeUnit.SECONDS)));
@@ -102,21 +102,21 @@ public final class Kubectl {
         try {
             CompletableFuture<String> errors = read(process.getErrorStream());
             BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
-            Optional<String> said =
-                    CompletableFuture.supplyAsync(() -> firstLine(lines)).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            Matcher forwarded = FORWARDED.matcher(said.orElse(""));
+            Optional<String> banner = CompletableFuture.supplyAsync(() -> firstLine(lines))
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Matcher forwarded = FORWARDED.matcher(banner.orElse(""));
             if (!forwarded.matches()) {
                 // read first, because destroy closes the streams
-                String why = said.orElseGet(() -> lastLine(
+                String reason = banner.orElseGet(() -> lastLine(
                         errors.completeOnTimeout("", 1, TimeUnit.SECONDS).join()));
                 process.destroy();
-                throw failed(arguments, why);
+                throw failed(arguments, reason);
             }
-            Thread.ofPlatform().daemon().name("port-forward").start(() -> readOn(process, lines));
+            Thread.ofPlatform().daemon().name("port-forward").start(() -> drainOutput(process, lines));
             return new Forwarded(process, Integer.parseInt(forwarded.group(1)));
         } catch (TimeoutException | ExecutionException e) {
             process.destroy();
-            throw failed(arguments, "no port after " + LIMIT.toSeconds() + " s");
+            throw failed(arguments, "no port after " + TIMEOUT.toSeconds() + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             process.destroy();
@@ -145,7 +145,7 @@ public final class Kubectl {
     }
 
     /** kubectl prints a line for each connection, and would block if nobody read them. */
-    private static void readOn(Process process, BufferedReader lines) {
+    private static void drainOutput(Process process, BufferedReader lines) {
         while (firstLine(lines).isPresent()) {
             // its output does not matter
         }
@@ -156,7 +156,7 @@ public final class Kubectl {
         CompletableFuture<String> text = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             try (stream) {
-                text.complete(new String(stream.readNBytes(LARGEST_ANSWER_BYTES), StandardCharsets.UTF_8));
+                text.complete(new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8));
             } catch (IOException e) {
                 text.completeExceptionally(e);
             }
@@ -171,8 +171,8 @@ public final class Kubectl {
                 .orElse("it failed");
     }
 
-    private static CliFailure failed(String[] arguments, String why) {
+    private static CliFailure failed(String[] arguments, String reason) {
         return new CliFailure(
-                ExitCode.ERROR, "--kubernetes: kubectl " + String.join(" ", arguments) + ": " + why.strip());
+                ExitCode.ERROR, "--kubernetes: kubectl " + String.join(" ", arguments) + ": " + reason.strip());
     }
 }

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 public record KubernetesCluster(
         URI server, String serverName, Optional<TlsFiles> files, Optional<Supplier<String>> token) {
     private static final String AUDIENCE = "groupmembership.io";
-    private static final Duration TOKEN_LIFE = Duration.ofHours(1);
+    private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
     private static final Request ALIVE = Request.get("/q/health/live");
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /** Calls the nodes with these credentials. */
     public Connector connector() {
@@ -38,8 +38,8 @@ public record KubernetesCluster(
 
     /** @param role the ClusterRole to suggest if the account is missing */
     static KubernetesCluster find(
-            Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role, Duration betweenProbes) {
-        Found found = Found.of(kubectl, wanted);
+            Kubectl kubectl, ObjectName wanted, Optional<ObjectName> account, String role, Duration probeInterval) {
+        ConnectionSpec found = ConnectionSpec.of(kubectl, wanted);
         String namespace = found.namespace();
         if (!found.open() && account.isEmpty()) {
             throw new CliFailure(
@@ -50,29 +50,29 @@ public record KubernetesCluster(
                             + " --clusterrole=" + role + " --serviceaccount=" + namespace + ":gm."
                             + " On a shared cluster, do that in your own namespace, and give NAMESPACE/gm");
         }
-        return reach(kubectl, found, account, betweenProbes);
+        return connect(kubectl, found, account, probeInterval);
     }
 
     /** What the spec of a cluster says about calling it. */
-    record Found(String namespace, String name, boolean tls, boolean open) {
-        static Found of(Kubectl kubectl, ObjectName wanted) {
+    record ConnectionSpec(String namespace, String name, boolean tls, boolean open) {
+        static ConnectionSpec of(Kubectl kubectl, ObjectName wanted) {
             String[] found = get(
                             kubectl,
                             "groupmembershipcluster/" + wanted.name(),
                             wanted.namespace(),
                             "{.metadata.namespace} {.spec.security.transport} {.spec.security.access} .")
                     .split(" ", -1);
-            return new Found(found[0], wanted.name(), !"plain".equals(found[1]), "open".equals(found[2]));
+            return new ConnectionSpec(found[0], wanted.name(), !"plain".equals(found[1]), "open".equals(found[2]));
         }
     }
 
-    static KubernetesCluster reach(
-            Kubectl kubectl, Found wanted, Optional<ObjectName> account, Duration betweenProbes) {
+    static KubernetesCluster connect(
+            Kubectl kubectl, ConnectionSpec wanted, Optional<ObjectName> account, Duration probeInterval) {
         String namespace = wanted.namespace();
         boolean tls = wanted.tls();
         Optional<TlsFiles> files = tls
                 ? Optional.of(new TlsFiles(
-                        authorities(kubectl, namespace, wanted.name()), Optional.empty(), Optional.empty()))
+                        downloadCaBundle(kubectl, namespace, wanted.name()), Optional.empty(), Optional.empty()))
                 : Optional.empty();
         Optional<Supplier<String>> token = wanted.open()
                 ? Optional.empty()
@@ -82,10 +82,10 @@ public record KubernetesCluster(
         int port = new PortForward(
                         kubectl,
                         namespace,
-                        new NodePods(kubectl, namespace, wanted.name()),
+                        new NodePodChooser(kubectl, namespace, wanted.name()),
                         NodePorts.DEFAULT_BASE,
-                        betweenProbes)
-                .open(forwarded -> ApiClient.once(anybody, server(tls, forwarded), ALIVE, ANSWER_LIMIT)
+                        probeInterval)
+                .open(forwarded -> ApiClient.sendOnce(anybody, server(tls, forwarded), ALIVE, ANSWER_TIMEOUT)
                         .isPresent());
         return new KubernetesCluster(server(tls, port), serverName, files, token);
     }
@@ -102,15 +102,15 @@ public record KubernetesCluster(
     }
 
     /** The ConfigMap with the CAs. */
-    static String authoritiesName(String namespace, String cluster) {
+    static String caConfigMapName(String namespace, String cluster) {
         return "groupmembership-ca." + namespace + "." + cluster;
     }
 
     /** Writes the CAs that the operator publishes to a file. */
-    static Path authorities(Kubectl kubectl, String namespace, String cluster) {
+    static Path downloadCaBundle(Kubectl kubectl, String namespace, String cluster) {
         String bundle = get(
                 kubectl,
-                "configmap/" + authoritiesName(namespace, cluster),
+                "configmap/" + caConfigMapName(namespace, cluster),
                 Optional.of(namespace),
                 "{.data.ca\\.crt}");
         try {
@@ -139,7 +139,8 @@ public record KubernetesCluster(
         @Override
         public synchronized String get() {
             if (token.isEmpty()
-                    || System.nanoTime() - madeNanos > TOKEN_LIFE.dividedBy(2).toNanos()) {
+                    || System.nanoTime() - madeNanos
+                            > TOKEN_LIFETIME.dividedBy(2).toNanos()) {
                 madeNanos = System.nanoTime();
                 token = kubectl.run(
                                 "create",
@@ -150,7 +151,7 @@ public record KubernetesCluster(
                                 "--audience",
                                 AUDIENCE,
                                 "--duration",
-                                TOKEN_LIFE.toSeconds() + "s")
+                                TOKEN_LIFETIME.toSeconds() + "s")
                         .strip();
             }
             return token;

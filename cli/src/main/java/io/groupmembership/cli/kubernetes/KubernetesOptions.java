@@ -34,7 +34,7 @@ public final class KubernetesOptions {
 
     /** The cluster to ask; empty if it is not on Kubernetes. */
     public Optional<KubernetesCluster> cluster(Invocation invocation) {
-        return cluster(invocation, "view", PortForward.BETWEEN_PROBES);
+        return cluster(invocation, "view", PortForward.PROBE_INTERVAL);
     }
 
     /** The same for one download of a backup. */
@@ -42,7 +42,7 @@ public final class KubernetesOptions {
         return cluster(invocation, "groupmembership-backup", PortForward.NO_PROBES);
     }
 
-    private Optional<KubernetesCluster> cluster(Invocation invocation, String role, Duration betweenProbes) {
+    private Optional<KubernetesCluster> cluster(Invocation invocation, String role, Duration probeInterval) {
         Optional<String> named = cluster.or(() -> invocation.variable("GM_KUBERNETES"));
         if (named.isEmpty() && isGiven()) {
             throw new CliFailure(
@@ -56,7 +56,7 @@ public final class KubernetesOptions {
                         .or(() -> invocation.variable("GM_SERVICE_ACCOUNT"))
                         .map(account -> ObjectName.parse("--service-account", account)),
                 role,
-                betweenProbes));
+                probeInterval));
     }
 
     /**

@@ -2,8 +2,8 @@ package io.groupmembership.cli.kubernetes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ConnectionProblem;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.kubernetes.KubernetesOptions.ObjectName;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.client.http.Answer;
@@ -22,11 +22,11 @@ import java.util.function.Predicate;
 
 /** Sends a backup to the first node of a cluster that waits for one. The operator then forms the cluster from it. */
 public final class KubernetesRestore {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Kubectl kubectl;
-    private final ClusterWatch watch;
-    private final Duration limit;
+    private final ClusterPoller watch;
+    private final Duration timeout;
     private final long deadlineNanos;
 
     /** @param cluster NAMESPACE/NAME */
@@ -34,21 +34,21 @@ public final class KubernetesRestore {
 
     /**
      * @param cluster as the user has written it
-     * @param limit for everything
-     * @param tell gets a line whenever the progress changes
+     * @param timeout for everything
+     * @param progress gets a line whenever the progress changes
      */
-    public KubernetesRestore(Kubectl kubectl, String cluster, Duration limit, Consumer<String> tell) {
+    public KubernetesRestore(Kubectl kubectl, String cluster, Duration timeout, Consumer<String> progress) {
         this.kubectl = kubectl;
-        this.watch = new ClusterWatch(kubectl, ObjectName.parse("--kubernetes", cluster), tell);
-        this.limit = limit;
-        this.deadlineNanos = System.nanoTime() + limit.toNanos();
+        this.watch = new ClusterPoller(kubectl, ObjectName.parse("--kubernetes", cluster), progress);
+        this.timeout = timeout;
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
     /** Returns when the cluster is ready. */
     public Restored run(Path backup, long recoveryEpoch) throws IOException, InterruptedException {
         ClusterObject waiting = await(KubernetesRestore::waitsForBackup, "nothing was restored");
         upload(waiting, backup, recoveryEpoch);
-        watch.skip(waiting.ready().message());
+        watch.markReported(waiting.ready().message());
         ClusterObject ready = await(seen -> seen.ready().status().equals("True"), "the operator continues by itself");
         if (ready.status().recoveryEpoch() != recoveryEpoch) {
             throw new CliFailure(ExitCode.CONFLICT, ready.name() + " was formed without this backup meanwhile");
@@ -75,41 +75,42 @@ public final class KubernetesRestore {
     }
 
     private ClusterObject await(Predicate<ClusterObject> wanted, String outcome) throws InterruptedException {
-        ClusterObject seen = watch.look();
+        ClusterObject seen = watch.fetch();
         while (!wanted.test(seen)) {
-            watch.say(seen.ready().message());
+            watch.report(seen.ready().message());
             if (System.nanoTime() - deadlineNanos >= 0) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,
-                        "not ready after " + DurationText.of(limit.toMillis()) + ": " + watch.said() + "; " + outcome);
+                        "not ready after " + DurationText.of(timeout.toMillis()) + ": " + watch.lastReport() + "; "
+                                + outcome);
             }
-            seen = watch.lookAgain(deadlineNanos);
+            seen = watch.poll(deadlineNanos);
         }
         return seen;
     }
 
     private void upload(ClusterObject cluster, Path backup, long recoveryEpoch) throws IOException {
         String nodeId = cluster.metadata().name() + "-0";
-        watch.say("send the backup to " + nodeId);
+        watch.report("send the backup to " + nodeId);
         try (AdminPort port = AdminPort.open(kubectl, cluster, nodeId)) {
             // a write has no time limit, but fails when the forward ends
             CompletableFuture.delayedExecutor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .execute(port::close);
             try {
                 Answer answer = put(port, backup, recoveryEpoch);
-                if (Refusal.problem(answer)
+                if (ApiErrors.problem(answer)
                         .filter(problem -> problem.detail().contains("waits to be formed"))
                         .isPresent()) {
                     throw new CliFailure(ExitCode.ERROR, nodeId + " is too old for a restore: upgrade spec.image");
                 }
-                Refusal.orAnswer(answer);
+                ApiErrors.requireSuccess(answer);
             } catch (IOException e) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,
                         "the backup was not confirmed by " + nodeId + ": "
                                 + port.connector()
                                         .problem(port.server(), e)
-                                        .map(ConnectionProblem::words)
+                                        .map(ConnectionProblem::message)
                                         .orElse(e.toString())
                                 + "; if the cluster still waits, repeat the command");
             }
@@ -118,7 +119,7 @@ public final class KubernetesRestore {
 
     private static Answer put(AdminPort port, Path backup, long recoveryEpoch) throws IOException {
         HttpURLConnection connection = port.connector()
-                .connect(port.server(), "/v1/backup?recoveryEpoch=" + recoveryEpoch, CONNECT_LIMIT, opened -> {
+                .connect(port.server(), "/v1/backup?recoveryEpoch=" + recoveryEpoch, CONNECT_TIMEOUT, opened -> {
                     opened.setRequestMethod("PUT");
                     opened.setRequestProperty("Content-Type", "application/octet-stream");
                     opened.setDoOutput(true);

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
  */
 final class PortForward {
     /** For a pod that answers. */
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** After a failed connection, kubectl ends at once. */
-    private static final Duration END = Duration.ofSeconds(1);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
-    static final Duration BETWEEN_PROBES = Duration.ofSeconds(10);
+    static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
     /** For one long transfer, which a new kubectl would cut off. It needs a limit of its own for silence. */
     static final Duration NO_PROBES = Duration.ofNanos(Long.MAX_VALUE);
@@ -36,11 +36,11 @@ final class PortForward {
     private final String namespace;
     private final Supplier<String> target;
     private final int port;
-    private final Duration betweenProbes;
+    private final Duration probeInterval;
 
     /** @param target chooses pod/NAME; throws {@link CliFailure} if there is none */
-    PortForward(Kubectl kubectl, String namespace, Supplier<String> target, int port, Duration betweenProbes) {
-        this.betweenProbes = betweenProbes;
+    PortForward(Kubectl kubectl, String namespace, Supplier<String> target, int port, Duration probeInterval) {
+        this.probeInterval = probeInterval;
         this.kubectl = kubectl;
         this.namespace = namespace;
         this.target = target;
@@ -53,12 +53,12 @@ final class PortForward {
      * @param answers whether there is an answer at a loopback port, within a few seconds
      */
     int open(IntPredicate answers) {
-        long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         Forwarded forwarded = kubectl.forward(namespace, target.get(), 0, port);
         int loopbackPort = forwarded.port();
         try {
             while (!answers.test(loopbackPort)
-                    && forwarded.process().waitFor(END.toMillis(), TimeUnit.MILLISECONDS)
+                    && forwarded.process().waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     && System.nanoTime() - deadlineNanos < 0) {
                 forwarded = kubectl.forward(namespace, target.get(), loopbackPort, port);
             }
@@ -67,17 +67,20 @@ final class PortForward {
             throw new CliFailure(ExitCode.ERROR, "interrupted");
         }
         Process last = forwarded.process();
-        Thread.ofPlatform().daemon().name("port-forward-again").start(() -> keep(last, loopbackPort, answers));
+        Thread.ofPlatform()
+                .daemon()
+                .name("port-forward-again")
+                .start(() -> keepForwarding(last, loopbackPort, answers));
         return loopbackPort;
     }
 
-    private void keep(Process first, int loopbackPort, IntPredicate answers) {
+    private void keepForwarding(Process first, int loopbackPort, IntPredicate answers) {
         Process current = first;
         try {
             while (true) {
                 awaitEndOrSilence(current, loopbackPort, answers);
                 current.destroy();
-                TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+                TimeUnit.NANOSECONDS.sleep(RESTART_DELAY.toNanos());
                 try {
                     current = kubectl.forward(namespace, target.get(), loopbackPort, port)
                             .process();
@@ -93,7 +96,7 @@ final class PortForward {
     private void awaitEndOrSilence(Process process, int loopbackPort, IntPredicate answers)
             throws InterruptedException {
         int misses = 0;
-        while (misses < MISSES && !process.waitFor(betweenProbes)) {
+        while (misses < MISSES && !process.waitFor(probeInterval)) {
             misses = answers.test(loopbackPort) ? 0 : misses + 1;
         }
     }

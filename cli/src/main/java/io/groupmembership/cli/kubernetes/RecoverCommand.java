@@ -120,13 +120,13 @@ public final class RecoverCommand implements Callable<Integer> {
     record Recovered(String cluster, String survivor, long recoveryEpoch, String result) {}
 
     /** With JSON, standard output has nothing else. */
-    private PrintStream forPeople() {
+    private PrintStream progressStream() {
         return output.isJson() ? invocation.err() : invocation.out();
     }
 
-    private void tell(String line) {
-        forPeople().println("  " + line);
-        forPeople().flush();
+    private void printProgress(String line) {
+        progressStream().println("  " + line);
+        progressStream().flush();
     }
 
     private Recovered throughAdminPort(String address) throws IOException, InterruptedException {
@@ -135,16 +135,16 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is for nodes outside Kubernetes: omit --kubernetes, --namespace and --context");
         }
-        AdminRecovery recovery = AdminRecovery.look(tls.connector(invocation, Optional.empty()), address);
+        AdminRecovery recovery = AdminRecovery.observe(tls.connector(invocation, Optional.empty()), address);
         String nodeId = recovery.survivor().nodeId();
         String name = Objects.toString(recovery.survivor().clusterName(), "the cluster");
-        recovery.table().print(forPeople());
+        recovery.table().print(progressStream());
         recovery.check(survivor, destroyed);
         if (!yes && !recovery.hasBegun()) {
             confirm(name + " from " + nodeId);
-            recovery = recovery.again(destroyed);
+            recovery = recovery.recheck(destroyed);
         }
-        long epoch = recovery.run(timeout, this::tell);
+        long epoch = recovery.run(timeout, this::printProgress);
         return new Recovered(name, nodeId, epoch, "it is the only node; add empty ones with gm nodes add");
     }
 
@@ -154,8 +154,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is required with " + (destroyed.isEmpty() ? "TLS options" : "--destroyed"));
         }
-        ClusterWatch watch = new ClusterWatch(new Kubectl(invocation.environment(), context), wanted(), this::tell);
-        ClusterObject seen = watch.look();
+        ClusterPoller watch =
+                new ClusterPoller(new Kubectl(invocation.environment(), context), clusterName(), this::printProgress);
+        ClusterObject seen = watch.fetch();
         List<Node> nodes = seen.status().nodes();
         Node best = nodes.stream()
                 .max(BY_LOG)
@@ -164,7 +165,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         ExitCode.ERROR,
                         "there is nothing to recover from: " + seen.ready().message()));
         Node chosen = survivor.map(name -> find(name, nodes)).orElse(best);
-        table(nodes, best).print(forPeople());
+        table(nodes, best).print(progressStream());
         String refusal = chosen.survivor().refusal();
         if (refusal != null) {
             throw new CliFailure(ExitCode.ERROR, "can't recover from " + chosen.nodeId() + ": " + refusal);
@@ -181,7 +182,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 recovered.ready().message());
     }
 
-    private ObjectName wanted() {
+    private ObjectName clusterName() {
         String text = cluster.or(() -> invocation.variable("GM_KUBERNETES"))
                 .orElseThrow(() -> new CliFailure(
                         ExitCode.USAGE, "--kubernetes: is required, or --admin for a cluster outside Kubernetes"));

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "The cluster must have TLS and access control. Pipe the output to kubectl apply -f -."
         })
 public final class TeamRoleCommand implements Callable<Integer> {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Invocation invocation;
 
@@ -45,7 +45,8 @@ public final class TeamRoleCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Kubectl kubectl = new Kubectl(invocation.environment(), context);
-        KubernetesCluster.Found found = KubernetesCluster.Found.of(kubectl, ObjectName.parse("CLUSTER", cluster));
+        KubernetesCluster.ConnectionSpec found =
+                KubernetesCluster.ConnectionSpec.of(kubectl, ObjectName.parse("CLUSTER", cluster));
         if (!found.tls() || found.open()) {
             throw new CliFailure(
                     ExitCode.CONFLICT,
@@ -53,8 +54,8 @@ public final class TeamRoleCommand implements Callable<Integer> {
                             + ", so this role would allow everything in it: see spec.security");
         }
         // the nodes follow a change of the spec only when all members have tokens
-        KubernetesCluster nodes = KubernetesCluster.reach(kubectl, found, Optional.empty(), PortForward.NO_PROBES);
-        int status = ApiClient.once(nodes.connector(), nodes.server(), Request.get(ApiPath.NODES), LIMIT)
+        KubernetesCluster nodes = KubernetesCluster.connect(kubectl, found, Optional.empty(), PortForward.NO_PROBES);
+        int status = ApiClient.sendOnce(nodes.connector(), nodes.server(), Request.get(ApiPath.NODES), TIMEOUT)
                 .map(Answer::status)
                 .orElseThrow(() -> new CliFailure(ExitCode.UNAVAILABLE, "no node of " + cluster + " answers"));
         if (status != 401 && status != 403) {
@@ -91,7 +92,7 @@ public final class TeamRoleCommand implements Callable<Integer> {
                 """.formatted(
                         namespace,
                         name,
-                        KubernetesCluster.authoritiesName(namespace, name),
-                        String.join(", ", NodePods.names(name)));
+                        KubernetesCluster.caConfigMapName(namespace, name),
+                        String.join(", ", NodePodChooser.names(name)));
     }
 }

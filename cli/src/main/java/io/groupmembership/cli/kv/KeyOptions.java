@@ -3,9 +3,9 @@ package io.groupmembership.cli.kv;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -53,7 +53,7 @@ public final class KeyOptions {
     }
 
     Answer send(Invocation invocation, Request request) {
-        return Refusal.orAnswer(answer(invocation, request));
+        return ApiErrors.requireSuccess(answer(invocation, request));
     }
 
     /** The response, even if it is a refusal. */

@@ -26,10 +26,10 @@ public final class KvCasCommand implements Callable<Integer> {
     private final KeyOptions options = new KeyOptions();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Mixin
-    private final TokenOptions token = new TokenOptions();
+    private final FencingTokenOptions token = new FencingTokenOptions();
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
@@ -51,7 +51,7 @@ public final class KvCasCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, token.send(invocation, options, repeat.apply(guarded(put))));
+        options.showWritten(invocation, key, token.send(invocation, options, idempotency.apply(guarded(put))));
         return ExitCode.OK;
     }
 

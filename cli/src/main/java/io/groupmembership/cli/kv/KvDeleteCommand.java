@@ -21,10 +21,10 @@ public final class KvDeleteCommand implements Callable<Integer> {
     private final KeyOptions options = new KeyOptions();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Mixin
-    private final TokenOptions token = new TokenOptions();
+    private final FencingTokenOptions token = new FencingTokenOptions();
 
     @Parameters(paramLabel = "KEY")
     private String key = "";
@@ -40,7 +40,7 @@ public final class KvDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Request delete = repeat.apply(Request.write("DELETE", token.path(options.namespace(), key), null));
+        Request delete = idempotency.apply(Request.write("DELETE", token.path(options.namespace(), key), null));
         token.send(
                 invocation,
                 options,

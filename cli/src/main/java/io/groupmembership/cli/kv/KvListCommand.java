@@ -2,7 +2,7 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
@@ -40,10 +40,10 @@ public final class KvListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Request first = values ? options.list(prefix).query("values", "true") : options.list(prefix);
-        Keys answer = ask(first);
+        Keys answer = fetchPage(first);
         List<Keys.Key> keys = new ArrayList<>(answer.keys());
         while (answer.more() && !answer.keys().isEmpty()) {
-            answer = ask(first.query("after", keys.getLast().key()));
+            answer = fetchPage(first.query("after", keys.getLast().key()));
             keys.addAll(answer.keys());
         }
         if (options.isJson()) {
@@ -60,11 +60,11 @@ public final class KvListCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private Keys ask(Request request) {
+    private Keys fetchPage(Request request) {
         Answer answer = options.send(invocation, request);
         Keys page = Json.read(answer.body(), Keys.class);
         if (values && page.keys().stream().anyMatch(key -> key.content().isEmpty())) {
-            throw Refusal.olderNode(answer.server(), "--values", "");
+            throw ApiErrors.olderNode(answer.server(), "--values", "");
         }
         return page;
     }

@@ -19,10 +19,10 @@ public final class KvPutCommand implements Callable<Integer> {
     private final KeyOptions options = new KeyOptions();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Mixin
-    private final TokenOptions token = new TokenOptions();
+    private final FencingTokenOptions token = new FencingTokenOptions();
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
@@ -37,7 +37,7 @@ public final class KvPutCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, token.send(invocation, options, repeat.apply(put)));
+        options.showWritten(invocation, key, token.send(invocation, options, idempotency.apply(put)));
         return ExitCode.OK;
     }
 }

@@ -4,9 +4,9 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
-import io.groupmembership.cli.http.FollowedStream;
-import io.groupmembership.cli.http.FollowedStream.SseEvent;
-import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.http.ApiErrors;
+import io.groupmembership.cli.http.EventStreamFollower;
+import io.groupmembership.cli.http.EventStreamFollower.SseEvent;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "-o json prints each event on one line, with the whole value."})
 public final class KvWatchCommand implements Callable<Integer> {
     /** Long enough for a cluster to restart, so that the watch continues. */
-    private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(60);
+    private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
@@ -89,41 +89,41 @@ public final class KvWatchCommand implements Callable<Integer> {
         Request request = prefix ? options.list(key) : Request.get(options.path(key));
         ServerOptions.Target target = options.target(invocation);
         if (invocation.out() instanceof StandardOutput output) {
-            output.endProcessWithReader();
+            output.exitWhenPipeCloses();
         }
-        new FollowedStream(target.connector(), target.servers(), OUTAGE_LIMIT, "", invocation.err()::println)
-                .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::take);
+        new EventStreamFollower(target.connector(), target.servers(), OUTAGE_TIMEOUT, "", invocation.err()::println)
+                .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::onEvent);
         return ExitCode.OK;
     }
 
     /** An older node ignores the parameter: it answers as if the key or the list was read. */
     private static Optional<CliFailure> olderNode(Answer noStream) {
-        return noStream.status() == 200 || noStream.status() == 406 || Refusal.hasCode(noStream, "key-not-found")
-                ? Optional.of(Refusal.olderNode(noStream.server(), "gm kv watch", ""))
+        return noStream.status() == 200 || noStream.status() == 406 || ApiErrors.hasCode(noStream, "key-not-found")
+                ? Optional.of(ApiErrors.olderNode(noStream.server(), "gm kv watch", ""))
                 : Optional.empty();
     }
 
-    private boolean take(SseEvent event) {
+    private boolean onEvent(SseEvent event) {
         byte[] data = event.data().getBytes(StandardCharsets.UTF_8);
         switch (event.type()) {
-            case "reset" -> reset();
-            case "put" -> put(Json.read(data, Keys.Key.class));
-            case "delete" -> delete(Json.read(data, Keys.Key.class).key());
-            case "synced" -> synced();
+            case "reset" -> onReset();
+            case "put" -> onPut(Json.read(data, Keys.Key.class));
+            case "delete" -> onDelete(Json.read(data, Keys.Key.class).key());
+            case "synced" -> onSynced();
             default -> {}
         }
         return !invocation.out().checkError() && lines < events;
     }
 
-    private void reset() {
+    private void onReset() {
         if (everSynced) {
             invocation.err().println("the node no longer has all changes: continuing with the current values");
         }
         unconfirmed.addAll(shownVersions.keySet());
     }
 
-    private void synced() {
-        unconfirmed.forEach(this::delete);
+    private void onSynced() {
+        unconfirmed.forEach(this::onDelete);
         unconfirmed.clear();
         if (!everSynced && shownVersions.isEmpty()) {
             invocation.err().println(prefix ? "no such keys yet: waiting" : key + " does not exist yet: waiting");
@@ -131,7 +131,7 @@ public final class KvWatchCommand implements Callable<Integer> {
         everSynced = true;
     }
 
-    private void put(Keys.Key put) {
+    private void onPut(Keys.Key put) {
         unconfirmed.remove(put.key());
         Shown now = new Shown(put.version(), Objects.hash(put.value(), put.valueBase64()));
         if (!now.equals(shownVersions.put(put.key(), now))) {
@@ -141,7 +141,7 @@ public final class KvWatchCommand implements Callable<Integer> {
         }
     }
 
-    private void delete(String deleted) {
+    private void onDelete(String deleted) {
         if (shownVersions.remove(deleted) != null) {
             show(new Line("delete", deleted, null, null, null), "delete   " + deleted);
         }

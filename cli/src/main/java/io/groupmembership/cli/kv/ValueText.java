@@ -5,7 +5,7 @@ import io.groupmembership.protocol.api.Keys;
 
 /** A value on one line, for people. */
 final class ValueText {
-    private static final int MOST_CHARACTERS = 200;
+    private static final int MAX_CHARACTERS = 200;
 
     private ValueText() {}
 
@@ -17,8 +17,8 @@ final class ValueText {
         if (value.isEmpty()) {
             return "(empty)";
         }
-        String shown = value.codePointCount(0, value.length()) > MOST_CHARACTERS
-                ? value.substring(0, value.offsetByCodePoints(0, MOST_CHARACTERS)) + "… (" + key.bytes() + " bytes)"
+        String shown = value.codePointCount(0, value.length()) > MAX_CHARACTERS
+                ? value.substring(0, value.offsetByCodePoints(0, MAX_CHARACTERS)) + "… (" + key.bytes() + " bytes)"
                 : value;
         return Table.printable(shown.replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t"));
     }

@@ -3,7 +3,7 @@ package io.groupmembership.cli.local;
 import com.fasterxml.jackson.core.JacksonException;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.certs.CertificateSet;
+import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
 public record ClusterDirectory(Path path) {
     static final String CLUSTER_FILE = "cluster.json";
 
-    private static final Set<PosixFilePermission> OWNER_ALONE = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
-    private static final String ADMINISTRATORS_ALONE = """
+    private static final String ADMINISTRATORS_ONLY = """
             # Who may do what. Nodes reload this file within ten seconds of a change. See docs/security.md.
             tokens: []
             rules:
@@ -88,23 +88,24 @@ public record ClusterDirectory(Path path) {
     }
 
     /** The options that the existing files imply. */
-    ClusterOptions found() {
-        return new ClusterOptions(tls().isOn(), Files.exists(policyFile()));
+    public SecurityOptions impliedOptions() {
+        return new SecurityOptions(tls().isEnabled(), Files.exists(policyFile()));
     }
 
     /** The options that every start keeps; none if there is no cluster. */
-    ClusterOptions kept() throws IOException {
-        return Files.exists(clusterFile()) ? options() : ClusterOptions.NONE;
+    public SecurityOptions savedOptions() throws IOException {
+        return Files.exists(clusterFile()) ? options() : SecurityOptions.NONE;
     }
 
-    private ClusterOptions options() throws IOException {
+    private SecurityOptions options() throws IOException {
         if (!Files.exists(optionsFile())) {
-            return new ClusterOptions(false, nodesRememberPolicy());
+            return new SecurityOptions(false, nodesRememberPolicy());
         }
         try {
-            return Json.readFile(Files.readAllBytes(optionsFile()), ClusterOptions.class);
+            return Json.readFile(Files.readAllBytes(optionsFile()), SecurityOptions.class);
         } catch (JacksonException e) {
-            throw refusal(optionsFile() + " can't be read (" + damage(e) + "): restore it, or use another --data");
+            throw refusal(
+                    optionsFile() + " can't be read (" + describeJsonError(e) + "): restore it, or use another --data");
         }
     }
 
@@ -116,27 +117,27 @@ public record ClusterDirectory(Path path) {
     }
 
     /** Saves the options that every start keeps, after creating the files that they need. */
-    void keep(ClusterOptions options) throws IOException {
-        give(options);
+    public void saveOptions(SecurityOptions options) throws IOException {
+        ensureSecurityFiles(options);
         if (!options().equals(options)) {
             write(optionsFile(), options);
         }
     }
 
-    private void give(ClusterOptions options) throws IOException {
+    private void ensureSecurityFiles(SecurityOptions options) throws IOException {
         if (options.tls()) {
             Instant now = Instant.now();
-            tls().make(now);
-            tls().keepAdministrator(now);
+            tls().ensureAuthority(now);
+            tls().ensureAdministratorCertificate(now);
         }
         if (options.policy()) {
-            givePolicy();
+            ensurePolicy();
         }
     }
 
     /** The timing that the cluster was made with; the default if there is no cluster. */
-    Timing timing() throws IOException {
-        return Timing.read(timingFile());
+    public TimingProfile timing() throws IOException {
+        return TimingProfile.read(timingFile());
     }
 
     public Path nodeDirectory(String nodeId) {
@@ -153,7 +154,7 @@ public record ClusterDirectory(Path path) {
 
     /** The certificates of this cluster, if it has any. */
     public LocalTls tls() {
-        return new LocalTls(new CertificateSet(path.resolve("tls")));
+        return new LocalTls(new CertificateDirectory(path.resolve("tls")));
     }
 
     /** The access policy; without this file everybody may do everything. */
@@ -162,7 +163,7 @@ public record ClusterDirectory(Path path) {
     }
 
     /** What is wrong with {@link #policyFile}, as reported by a node. The node still uses the previous policy. */
-    Optional<String> policyMistake(LocalNodes nodes) throws IOException {
+    public Optional<String> policyError(LocalNodes nodes) throws IOException {
         for (LocalNode node : nodes.running()) {
             try {
                 return Optional.of(policyFile() + ": "
@@ -203,7 +204,8 @@ public record ClusterDirectory(Path path) {
         try {
             return Json.readFile(Files.readAllBytes(nodesFile()), LocalNodes.class);
         } catch (JacksonException e) {
-            throw refusal(nodesFile() + " can't be read (" + damage(e) + "): restore it, or use another --data");
+            throw refusal(
+                    nodesFile() + " can't be read (" + describeJsonError(e) + "): restore it, or use another --data");
         }
     }
 
@@ -230,7 +232,7 @@ public record ClusterDirectory(Path path) {
     private record PeerOnly(@Nullable String peerId) {}
 
     /** Moves a node's directory out of the way; returns its new path. */
-    Path setAside(String nodeId) throws IOException {
+    Path archiveDirectory(String nodeId) throws IOException {
         String name = peerId(nodeId).orElse(nodeId + "." + UUID.randomUUID());
         Path to = path.resolve("removed").resolve(name);
         for (int i = 2; Files.exists(to); i++) {
@@ -246,7 +248,7 @@ public record ClusterDirectory(Path path) {
     }
 
     /** Describes a new cluster with these ports; writes nothing yet. */
-    public static ClusterFile draw(String name, List<NodePorts> nodes) {
+    public static ClusterFile newClusterFile(String name, List<NodePorts> nodes) {
         List<ClusterFile.Node> founders = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             String nodeId = "node-" + (i + 1);
@@ -256,12 +258,13 @@ public record ClusterDirectory(Path path) {
     }
 
     /** Writes a new cluster into a directory that has none. */
-    void make(ClusterFile cluster, Timing timing) throws IOException {
-        make(cluster, timing, Optional.empty());
+    public void create(ClusterFile cluster, TimingProfile timing) throws IOException {
+        create(cluster, timing, Optional.empty());
     }
 
     /** @param restored the backup that the nodes start from; empty if they start empty */
-    void make(ClusterFile cluster, Timing timing, Optional<VolumeIdentity.Restored> restored) throws IOException {
+    void create(ClusterFile cluster, TimingProfile timing, Optional<VolumeIdentity.Restored> restored)
+            throws IOException {
         for (ClusterFile.Node node : cluster.nodes()) {
             refuseLeftovers(nodeDirectory(node.nodeId()));
         }
@@ -272,8 +275,8 @@ public record ClusterDirectory(Path path) {
                     VolumeIdentity.FORMAT, cluster.clusterId(), node.nodeId(), node.peerId(), restored.orElse(null));
             write(identityFile(node.nodeId()), identity);
         }
-        giveSecrets();
-        if (timing == Timing.USUAL) {
+        ensureSecrets();
+        if (timing == TimingProfile.USUAL) {
             Files.deleteIfExists(timingFile());
         } else {
             write(timingFile(), timing.text(), Set.of());
@@ -282,16 +285,16 @@ public record ClusterDirectory(Path path) {
     }
 
     /** Creates a policy that allows administrators everything and others nothing, unless there is a policy. */
-    void givePolicy() throws IOException {
+    void ensurePolicy() throws IOException {
         if (!Files.exists(policyFile())) {
-            write(policyFile(), ADMINISTRATORS_ALONE, OWNER_ALONE);
+            write(policyFile(), ADMINISTRATORS_ONLY, OWNER_ONLY);
         }
     }
 
     /** Creates the secrets file if it is missing, as in directories that older versions created. */
-    void giveSecrets() throws IOException {
+    void ensureSecrets() throws IOException {
         if (!Files.exists(secretsFile())) {
-            write(secretsFile(), NewSecret.text(), OWNER_ALONE);
+            write(secretsFile(), SecretGenerator.text(), OWNER_ONLY);
         }
     }
 
@@ -304,7 +307,7 @@ public record ClusterDirectory(Path path) {
         try {
             cluster = Json.readFile(Files.readAllBytes(clusterFile()), ClusterFile.class);
         } catch (JacksonException e) {
-            throw refusal(clusterFile() + " can't be read as a cluster (" + damage(e)
+            throw refusal(clusterFile() + " can't be read as a cluster (" + describeJsonError(e)
                     + "): restore it, or use another --data");
         }
         for (LocalNode founder : founders(cluster)) {
@@ -324,7 +327,7 @@ public record ClusterDirectory(Path path) {
      * Refuses a cluster if the founders that still have their identities are not a majority: they could not admit new
      * peers. If they are a majority, only the other founders refuse to start, and new peers can replace them.
      */
-    void refuseLostIdentities(ClusterFile cluster) throws IOException {
+    public void refuseLostIdentities(ClusterFile cluster) throws IOException {
         List<String> lost = founders(cluster).stream()
                 .map(LocalNode::nodeId)
                 .filter(nodeId -> !Files.exists(identityFile(nodeId)))
@@ -343,8 +346,8 @@ public record ClusterDirectory(Path path) {
         try {
             identity = Json.readFile(Files.readAllBytes(file), VolumeIdentity.class);
         } catch (JacksonException e) {
-            throw refusal(
-                    file + " can't be read as an identity (" + damage(e) + "): restore it, or use another --data");
+            throw refusal(file + " can't be read as an identity (" + describeJsonError(e)
+                    + "): restore it, or use another --data");
         }
         boolean same = identity.clusterId().equals(cluster.clusterId())
                 && identity.nodeId().equals(node.nodeId())
@@ -393,7 +396,7 @@ public record ClusterDirectory(Path path) {
     }
 
     /** Where the JSON of a file is invalid, and why. */
-    private static String damage(JacksonException e) {
+    private static String describeJsonError(JacksonException e) {
         return (e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ")
                 + String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("damaged");
     }

@@ -3,6 +3,7 @@ package io.groupmembership.cli.local;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.http.Connector;
+import io.groupmembership.cli.up.NodeSupervisor;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.IOException;
@@ -24,8 +25,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
-    private static final Duration POLL = Duration.ofMillis(25);
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterDirectory directory;
     private final ClusterFile cluster;
@@ -46,8 +47,8 @@ public final class LocalCluster implements AutoCloseable {
         if (place.read().isPresent()) {
             throw new CliFailure(ExitCode.ERROR, place.path() + " already has a cluster");
         }
-        ClusterFile cluster = ClusterDirectory.draw("local", nodes);
-        place.make(cluster, Timing.USUAL);
+        ClusterFile cluster = ClusterDirectory.newClusterFile("local", nodes);
+        place.create(cluster, TimingProfile.USUAL);
         return new LocalCluster(place, cluster, LocalNodes.of(cluster), launch);
     }
 
@@ -58,15 +59,16 @@ public final class LocalCluster implements AutoCloseable {
                 .orElseThrow(() -> new CliFailure(
                         ExitCode.NOT_FOUND, "no cluster in " + place.path() + ": create one with gm up"));
         place.refuseLostIdentities(cluster);
-        KeptOptions.decide(place, place.kept(), place.found(), KeptOptions.Asked.NOTHING);
-        place.giveSecrets();
+        SecurityOptionRules.decide(
+                place, place.savedOptions(), place.impliedOptions(), SecurityOptionRules.Requested.NOTHING);
+        place.ensureSecrets();
         return new LocalCluster(
                 place, cluster, place.nodes(cluster), launch.with(place.timing().jvmArguments()));
     }
 
     /** Creates certificates, so that the nodes use TLS only. Call this before the first start. */
     public void useTls() throws IOException {
-        directory.keep(new ClusterOptions(true, directory.kept().policy()));
+        directory.saveOptions(new SecurityOptions(true, directory.savedOptions().policy()));
     }
 
     public ClusterDirectory directory() {
@@ -82,12 +84,12 @@ public final class LocalCluster implements AutoCloseable {
         return nodes.running().stream().map(LocalNode::nodeId).toList();
     }
 
-    LocalNodes nodes() {
+    public LocalNodes nodes() {
         return nodes;
     }
 
     /** Replaces the list of nodes; starts and ends nothing. */
-    void follow(LocalNodes changed) {
+    public void setNodes(LocalNodes changed) {
         nodes = changed;
     }
 
@@ -117,9 +119,9 @@ public final class LocalCluster implements AutoCloseable {
             if (before != null && before.isAlive()) {
                 throw new IllegalStateException(nodeId + " is already running, as process " + before.pid());
             }
-            ClusterOptions kept = directory.kept();
-            if (kept.tls() || directory.tls().isOn()) {
-                directory.tls().keepNode(node, Instant.now());
+            SecurityOptions kept = directory.savedOptions();
+            if (kept.tls() || directory.tls().isEnabled()) {
+                directory.tls().ensureNodeCertificate(node, Instant.now());
             }
             List<String> command = launch.command(directory, kept, node, List.of(jvmArguments));
             processes.put(nodeId, NodeProcess.start(command, directory.logFile(nodeId)));
@@ -133,22 +135,22 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Asks a node to end (SIGTERM), and kills it after the limit. Does nothing if it is not running. */
-    public void stop(String nodeId, Duration limit) {
+    public void stop(String nodeId, Duration timeout) {
         NodeProcess process = process(nodeId);
         if (process != null) {
-            process.askToEnd();
-            process.awaitEndOrKill(limit);
+            process.terminate();
+            process.awaitEndOrKill(timeout);
         }
     }
 
     /** Asks all nodes to end, and kills those that still run after the limit. Returns how many were killed. */
-    public int stopAll(Duration limit) {
+    public int stopAll(Duration timeout) {
         List<NodeProcess> running;
         synchronized (processes) {
             running = processes.values().stream().filter(NodeProcess::isAlive).toList();
         }
-        running.forEach(NodeProcess::askToEnd);
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        running.forEach(NodeProcess::terminate);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         int killed = 0;
         for (NodeProcess process : running) {
             Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
@@ -161,7 +163,7 @@ public final class LocalCluster implements AutoCloseable {
     public void kill(String nodeId) {
         NodeProcess process = process(nodeId);
         if (process != null) {
-            process.kill(KILL_LIMIT);
+            process.kill(KILL_TIMEOUT);
         }
     }
 
@@ -197,13 +199,13 @@ public final class LocalCluster implements AutoCloseable {
         Connector connector = directory.connector();
         return isRunning(nodeId)
                 && nodes.node(nodeId)
-                        .filter(node -> Readiness.ask(connector, connector.url(node.http())) == Readiness.READY)
+                        .filter(node -> Readiness.probe(connector, connector.url(node.http())) == Readiness.READY)
                         .isPresent();
     }
 
     /** Waits until all running nodes are ready. Fails if no node is running, if one ends, or after the limit. */
-    public void awaitReady(Duration limit) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<String> waiting = new ArrayList<>(pids().keySet());
         if (waiting.isEmpty()) {
             throw new IllegalStateException("no node is running");
@@ -221,16 +223,16 @@ public final class LocalCluster implements AutoCloseable {
             }
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IllegalStateException(
-                        waiting + " not ready after " + limit.toMillis() + " ms: " + lastLogLine(waiting.getFirst()));
+                        waiting + " not ready after " + timeout.toMillis() + " ms: " + lastLogLine(waiting.getFirst()));
             }
-            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
     /** The node's last message about itself, or else the last line of its log. */
     public String lastLogLine(String nodeId) {
         NodeProcess process = process(nodeId);
-        return process == null ? NodeLog.lastWord(directory.logFile(nodeId)) : process.lastWord();
+        return process == null ? NodeLog.lastMessage(directory.logFile(nodeId)) : process.lastMessage();
     }
 
     /** Kills all nodes that still run. */
@@ -240,7 +242,7 @@ public final class LocalCluster implements AutoCloseable {
         synchronized (processes) {
             all = List.copyOf(processes.values());
         }
-        all.forEach(process -> process.kill(KILL_LIMIT));
+        all.forEach(process -> process.kill(KILL_TIMEOUT));
     }
 
     private LocalNode node(String nodeId) {

@@ -32,24 +32,24 @@ public record LocalNode(
         return state != State.STOPPED;
     }
 
-    public LocalNode in(State next) {
+    public LocalNode withState(State next) {
         return new LocalNode(nodeId, host, httpPort, founder, life, replaces, next);
     }
 
     /** The same address, for a new peer with an empty volume that replaces this one. */
-    public LocalNode insteadOf(String peerId) {
+    public LocalNode replacing(String peerId) {
         return new LocalNode(nodeId, host, httpPort, false, life + 1, peerId, State.RUNNING);
     }
 
-    boolean isSameProcess(LocalNode other) {
-        return in(State.RUNNING).equals(other.in(State.RUNNING));
+    public boolean isSameProcess(LocalNode other) {
+        return withState(State.RUNNING).equals(other.withState(State.RUNNING));
     }
 
     NodePorts ports() {
         return NodePorts.ofBase(httpPort);
     }
 
-    ClusterFile.Node place() {
+    ClusterFile.Node addresses() {
         return ports().of(nodeId, nodeId, host);
     }
 

@@ -22,7 +22,7 @@ public record LocalNodes(long revision, List<LocalNode> nodes) {
         return nodes.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst();
     }
 
-    List<LocalNode> running() {
+    public List<LocalNode> running() {
         return nodes.stream().filter(LocalNode::runs).toList();
     }
 

@@ -47,7 +47,7 @@ public final class LocalPorts {
 
     /** Ports that were free just now, for tests and training runs. */
     public static List<NodePorts> free(int nodes) {
-        int from = ownRange() + 1;
+        int from = reserveRange() + 1;
         int to = from + RANGE_PORTS - ROWS * ROW_PORTS;
         for (int attempt = 0; attempt < FREE_ATTEMPTS; attempt++) {
             int base = ThreadLocalRandom.current().nextInt(from, to);
@@ -66,7 +66,7 @@ public final class LocalPorts {
      * The first port of this process's own range, on which it listens until it ends. Without ranges, parallel tests
      * would take each other's ports, because those of a node that was just killed look free.
      */
-    private static synchronized int ownRange() {
+    private static synchronized int reserveRange() {
         int start = ThreadLocalRandom.current().nextInt(RANGES);
         for (int i = 0; guard == null && i < RANGES; i++) {
             int first = FREE_FROM + (start + i) % RANGES * RANGE_PORTS;
@@ -89,7 +89,7 @@ public final class LocalPorts {
      * @param others the nodes that already have ports, running or not; their ports are not used again
      * @return empty if other programs use at least one port of every possible place
      */
-    static Optional<LocalNode> place(int base, String nodeId, List<LocalNode> others) {
+    static Optional<LocalNode> allocate(int base, String nodeId, List<LocalNode> others) {
         Set<Integer> given = others.stream().map(LocalNode::httpPort).collect(Collectors.toSet());
         int number = nodeId.matches("node-[1-9]") ? nodeId.charAt(nodeId.length() - 1) - '0' : 1;
         IntStream rows = IntStream.range(0, ROWS)
@@ -98,7 +98,7 @@ public final class LocalPorts {
                 .boxed()
                 .filter(port -> port <= NodePorts.MAX_BASE && !given.contains(port))
                 .map(port -> new LocalNode(nodeId, "127.0.0.1", port, false, 1, "", LocalNode.State.RUNNING))
-                .filter(node -> uses(node.place()).stream().allMatch(use -> PortCheck.isFree(node.host(), use)))
+                .filter(node -> uses(node.addresses()).stream().allMatch(use -> PortCheck.isFree(node.host(), use)))
                 .findFirst();
     }
 

@@ -56,7 +56,7 @@ public record NodeLaunch(
         return with(List.of(jvmArgument));
     }
 
-    NodeLaunch with(List<String> more) {
+    public NodeLaunch with(List<String> more) {
         List<String> all = new ArrayList<>(extraJvmArguments);
         all.addAll(more);
         return new NodeLaunch(java, nodeJar, jvmArguments, aotCache, List.copyOf(all));
@@ -68,7 +68,7 @@ public record NodeLaunch(
      * @param kept the saved options; the node gets them even if their files are missing, and then refuses to start
      * @param more JVM arguments for this start only
      */
-    public List<String> command(ClusterDirectory directory, ClusterOptions kept, LocalNode node, List<String> more) {
+    public List<String> command(ClusterDirectory directory, SecurityOptions kept, LocalNode node, List<String> more) {
         String nodeId = node.nodeId();
         List<String> command = new ArrayList<>();
         command.add(java.toString());
@@ -87,8 +87,8 @@ public record NodeLaunch(
             command.add("-Dgm.base-port=" + node.httpPort());
         }
         command.add("-Dgm.secrets-file=" + directory.secretsFile());
-        if (kept.tls() || directory.tls().isOn()) {
-            command.add("-Dgm.tls-dir=" + directory.tls().set().directory(nodeId));
+        if (kept.tls() || directory.tls().isEnabled()) {
+            command.add("-Dgm.tls-dir=" + directory.tls().certificates().directory(nodeId));
         }
         if (kept.policy() || Files.exists(directory.policyFile())) {
             command.add("-Dgm.access=policy");

@@ -9,11 +9,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** The log of a node. A log that has grown too large is renamed before the next start; only one old log is kept. */
-final class NodeLog {
-    static final long LARGEST_BYTES = 8L * 1024 * 1024;
+public final class NodeLog {
+    static final long MAX_BYTES = 8L * 1024 * 1024;
 
     /** The prefix of a node's own messages. */
-    private static final String OWN_WORDS = "gm-node: ";
+    private static final String NODE_MESSAGE_PREFIX = "gm-node: ";
 
     private static final int TAIL_BYTES = 8 * 1024;
 
@@ -22,7 +22,7 @@ final class NodeLog {
     /** Renames a large log before a start. */
     static void prepare(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
-        if (Files.exists(file) && Files.size(file) > LARGEST_BYTES) {
+        if (Files.exists(file) && Files.size(file) > MAX_BYTES) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
     }
@@ -32,8 +32,8 @@ final class NodeLog {
         return Files.exists(file) ? Files.size(file) : 0;
     }
 
-    static String lastWord(Path file) {
-        return lastWord(file, 0);
+    public static String lastMessage(Path file) {
+        return lastMessage(file, 0);
     }
 
     /**
@@ -42,7 +42,7 @@ final class NodeLog {
      *
      * @param from the offset at which the process in question started to write
      */
-    static String lastWord(Path file, long from) {
+    static String lastMessage(Path file, long from) {
         List<String> lines;
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             byte[] tail = new byte[(int) Math.min(TAIL_BYTES, Math.max(0, log.length() - from))];
@@ -53,7 +53,7 @@ final class NodeLog {
             return "no log at " + file;
         }
         return lines.reversed().stream()
-                .filter(line -> line.startsWith(OWN_WORDS) || line.startsWith(RestartRule.OUT_OF_MEMORY))
+                .filter(line -> line.startsWith(NODE_MESSAGE_PREFIX) || line.startsWith(RestartDecision.OUT_OF_MEMORY))
                 .findFirst()
                 .or(() -> lines.reversed().stream()
                         .filter(line -> !line.isBlank() && !line.startsWith("\t"))

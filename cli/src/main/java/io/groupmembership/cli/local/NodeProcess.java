@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A process of a node: it writes to its log, reads no input, and ends when asked or killed. */
 final class NodeProcess {
-    private static final Duration AFTER_KILL = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final Process process;
     private final Path log;
@@ -27,14 +27,14 @@ final class NodeProcess {
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        SharedJavaOptions.dropPorts(builder.environment());
+        InheritedJavaOptions.dropPorts(builder.environment());
         long logFrom = NodeLog.end(log);
         return new NodeProcess(builder.start(), log, logFrom);
     }
 
     /** Its last message. */
-    String lastWord() {
-        return NodeLog.lastWord(log, logFrom);
+    String lastMessage() {
+        return NodeLog.lastMessage(log, logFrom);
     }
 
     long pid() {
@@ -50,31 +50,31 @@ final class NodeProcess {
     }
 
     /** SIGTERM. */
-    void askToEnd() {
+    void terminate() {
         process.destroy();
     }
 
     /** Returns whether it ended by itself within the limit; otherwise it is killed. */
-    boolean awaitEndOrKill(Duration limit) {
-        if (awaitEnd(limit)) {
+    boolean awaitEndOrKill(Duration timeout) {
+        if (awaitEnd(timeout)) {
             return true;
         }
-        kill(AFTER_KILL);
+        kill(KILL_TIMEOUT);
         return false;
     }
 
     /** SIGKILL, and waits until the process is gone. */
-    void kill(Duration limit) {
+    void kill(Duration timeout) {
         process.destroyForcibly();
-        if (!awaitEnd(limit)) {
+        if (!awaitEnd(timeout)) {
             throw new IllegalStateException("process " + process.pid() + " does not end, even when killed");
         }
     }
 
-    private boolean awaitEnd(Duration limit) {
+    private boolean awaitEnd(Duration timeout) {
         boolean interrupted = false;
         try {
-            long deadlineNanos = System.nanoTime() + limit.toNanos();
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
             while (true) {
                 try {
                     return process.waitFor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

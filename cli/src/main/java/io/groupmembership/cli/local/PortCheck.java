@@ -8,18 +8,18 @@ import java.net.ServerSocket;
 import java.util.List;
 
 /** Checks before a start which ports of a cluster are used by other programs. */
-final class PortCheck {
+public final class PortCheck {
     private PortCheck() {}
 
     /** The ports of these nodes that can't be bound now. */
-    static List<LocalPorts.Use> taken(List<ClusterFile.Node> nodes) {
+    public static List<LocalPorts.Use> taken(List<ClusterFile.Node> nodes) {
         return nodes.stream()
                 .flatMap(node -> LocalPorts.uses(node).stream().filter(use -> !isFree(node.host(), use)))
                 .toList();
     }
 
     /** Names the first port that is taken, how many more are, and what to do. */
-    static String message(List<LocalPorts.Use> taken, boolean newCluster) {
+    public static String message(List<LocalPorts.Use> taken, boolean newCluster) {
         LocalPorts.Use first = taken.getFirst();
         String more = taken.size() == 1 ? "" : " (and " + (taken.size() - 1) + " more)";
         String advice = newCluster

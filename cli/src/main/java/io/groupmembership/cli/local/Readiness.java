@@ -19,7 +19,7 @@ public enum Readiness {
     /** It does not listen yet. */
     STARTING("starting");
 
-    private static final int LIMIT_MILLIS = 1_000;
+    private static final int TIMEOUT_MILLIS = 1_000;
 
     private final String word;
 
@@ -33,11 +33,11 @@ public enum Readiness {
     }
 
     /** Asks {@code /q/health/ready}. */
-    public static Readiness ask(Connector connector, URI node) {
+    public static Readiness probe(Connector connector, URI node) {
         try {
             HttpURLConnection connection = connector.open(node, "/q/health/ready");
-            connection.setConnectTimeout(LIMIT_MILLIS);
-            connection.setReadTimeout(LIMIT_MILLIS);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
             int status = connection.getResponseCode();
             connection.disconnect();
             return status == 200 ? READY : UNREADY;

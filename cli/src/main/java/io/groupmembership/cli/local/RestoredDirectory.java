@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class RestoredDirectory {
     private static final String DRAFT = ".gm-restoring";
-    private static final Set<String> NOTHING = Set.of(DRAFT, "lost+found");
+    private static final Set<String> IGNORED_NAMES = Set.of(DRAFT, "lost+found");
 
     private final Path path;
     private final Path draft;
@@ -47,7 +47,7 @@ public final class RestoredDirectory {
      * @param backup a verified file
      * @throws CliFailure if the directory is not empty
      */
-    public ClusterFile make(
+    public ClusterFile createCluster(
             String name,
             VolumeIdentity.Restored restored,
             Path backup,
@@ -56,10 +56,10 @@ public final class RestoredDirectory {
             boolean fast)
             throws IOException {
         refuseIfUsed();
-        UpPlan plan = UpPlan.decide(Optional.empty(), Timing.USUAL, nodes, basePort, fast);
+        UpPlan plan = UpPlan.decide(Optional.empty(), TimingProfile.USUAL, nodes, basePort, fast);
         ClusterFile cluster =
                 new ClusterFile(plan.cluster().clusterId(), name, plan.cluster().nodes());
-        create(cluster, backup, files -> files.make(cluster, plan.timing(), Optional.of(restored)));
+        create(cluster, backup, files -> files.create(cluster, plan.timing(), Optional.of(restored)));
         return cluster;
     }
 
@@ -69,7 +69,7 @@ public final class RestoredDirectory {
      * @param backup a verified file
      * @throws CliFailure if the directory is not empty
      */
-    public ClusterFile makeVolumes(
+    public ClusterFile createVolumes(
             String name, VolumeIdentity.Restored restored, Path backup, List<ClusterFile.Node> founders)
             throws IOException {
         refuseIfUsed();
@@ -90,7 +90,7 @@ public final class RestoredDirectory {
     }
 
     /** @throws CliFailure if a restore has left only a part of a cluster here */
-    void refuseIfUnfinished() {
+    public void refuseIfUnfinished() {
         if (Files.exists(draft) && !Files.exists(new ClusterDirectory(path).clusterFile())) {
             throw new CliFailure(
                     ExitCode.CONFLICT, "gm restore has not finished in " + path + ": wait for it, or run it again");
@@ -109,7 +109,7 @@ public final class RestoredDirectory {
             try {
                 fill(cluster, backup, contents);
             } finally {
-                takeBack();
+                rollBack();
                 delete(draft);
                 if (!existed && names(path).isEmpty()) {
                     Files.delete(path);
@@ -121,7 +121,7 @@ public final class RestoredDirectory {
     private void fill(ClusterFile cluster, Path backup, Contents contents) throws IOException {
         // another restore may have finished since the first look
         refuseIfUsed();
-        takeBack();
+        rollBack();
         ClusterDirectory files = new ClusterDirectory(draft.resolve("files"));
         delete(files.path());
         contents.write(files);
@@ -141,7 +141,7 @@ public final class RestoredDirectory {
     }
 
     /** Deletes what an unfinished restore has moved up. */
-    private void takeBack() throws IOException {
+    private void rollBack() throws IOException {
         for (String name : movedUp()) {
             delete(path.resolve(name));
         }
@@ -184,7 +184,7 @@ public final class RestoredDirectory {
             throw new CliFailure(ExitCode.CONFLICT, path + " is not a directory: choose another path");
         }
         List<String> ours = movedUp();
-        if (!names(path).stream().allMatch(name -> NOTHING.contains(name) || ours.contains(name))) {
+        if (!names(path).stream().allMatch(name -> IGNORED_NAMES.contains(name) || ours.contains(name))) {
             throw new CliFailure(
                     ExitCode.CONFLICT, path + " is not empty: choose an empty or new directory for the cluster");
         }

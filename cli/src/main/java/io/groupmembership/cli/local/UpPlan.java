@@ -17,16 +17,16 @@ import java.util.Set;
  * @param timing how fast its nodes detect failures
  * @param isNew whether its files must still be written
  */
-record UpPlan(ClusterFile cluster, Timing timing, boolean isNew) {
+public record UpPlan(ClusterFile cluster, TimingProfile timing, boolean isNew) {
     static final int DEFAULT_NODES = 3;
     private static final Set<Integer> SIZES = Set.of(1, 3, 5);
 
     /** The nodes to run, with their ports. */
-    List<ClusterFile.Node> places(ClusterDirectory directory) throws IOException {
+    public List<ClusterFile.Node> nodesToRun(ClusterDirectory directory) throws IOException {
         return isNew
                 ? cluster.nodes()
                 : directory.nodes(cluster).running().stream()
-                        .map(LocalNode::place)
+                        .map(LocalNode::addresses)
                         .toList();
     }
 
@@ -37,9 +37,9 @@ record UpPlan(ClusterFile cluster, Timing timing, boolean isNew) {
      * @param basePort the requested port below the first node's, if given
      * @param fast whether fast timing was requested
      */
-    static UpPlan decide(
+    public static UpPlan decide(
             Optional<ClusterFile> existing,
-            Timing existingTiming,
+            TimingProfile existingTiming,
             Optional<Integer> nodes,
             Optional<Integer> basePort,
             boolean fast) {
@@ -54,8 +54,8 @@ record UpPlan(ClusterFile cluster, Timing timing, boolean isNew) {
         if (existing.isEmpty()) {
             int base = basePort.orElse(NodePorts.DEFAULT_BASE);
             return new UpPlan(
-                    ClusterDirectory.draw("local", LocalPorts.fromBase(base, nodes.orElse(DEFAULT_NODES))),
-                    fast ? Timing.FAST : Timing.USUAL,
+                    ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(base, nodes.orElse(DEFAULT_NODES))),
+                    fast ? TimingProfile.FAST : TimingProfile.USUAL,
                     true);
         }
         ClusterFile cluster = existing.get();
@@ -75,7 +75,7 @@ record UpPlan(ClusterFile cluster, Timing timing, boolean isNew) {
                     "this cluster keeps its ports, which start after " + base + ": omit --base-port, or"
                             + " create another one: gm up --data ANOTHER_DIR --base-port " + p);
         });
-        if (fast && existingTiming != Timing.FAST) {
+        if (fast && existingTiming != TimingProfile.FAST) {
             throw new CliFailure(
                     ExitCode.ERROR,
                     "this cluster was made without --fast, and keeps its timing: omit --fast, or create another"

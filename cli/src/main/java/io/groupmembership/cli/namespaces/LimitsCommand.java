@@ -46,7 +46,7 @@ public final class LimitsCommand implements Callable<Integer> {
     private final OutputOption output = new OutputOption();
 
     @Mixin
-    private final IdempotencyOption repeat = new IdempotencyOption();
+    private final IdempotencyOption idempotency = new IdempotencyOption();
 
     @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Without one, options change the defaults.")
     private Optional<String> namespace = Optional.empty();
@@ -82,7 +82,7 @@ public final class LimitsCommand implements Callable<Integer> {
         }
         Request request = changes.isEmpty()
                 ? Request.get(ApiPath.LIMITS)
-                : repeat.apply(Request.write("POST", ApiPath.LIMITS, Json.write(body)));
+                : idempotency.apply(Request.write("POST", ApiPath.LIMITS, Json.write(body)));
         byte[] answer = NamespacesCommand.accepted(servers.client(invocation).send(request))
                 .body();
         if (output.isJson()) {
@@ -124,7 +124,7 @@ public final class LimitsCommand implements Callable<Integer> {
     }
 
     private void print(NamespaceLimits limits) {
-        Table table = Amounts.table();
+        Table table = AmountText.table();
         addRow(table, "(defaults)", limits.defaults());
         if (limits.namespaces() != null) {
             limits.namespaces().forEach((name, own) -> {
@@ -142,9 +142,9 @@ public final class LimitsCommand implements Callable<Integer> {
     }
 
     private static void addRow(Table table, String name, @Nullable Map<String, @Nullable Long> limits) {
-        Amounts.addRow(table, name, limit -> {
+        AmountText.addRow(table, name, limit -> {
             Long max = limits == null ? null : limits.get(limit.word());
-            return max == null ? "" : Amounts.text(limit, max);
+            return max == null ? "" : AmountText.text(limit, max);
         });
     }
 }

@@ -3,8 +3,8 @@ package io.groupmembership.cli.namespaces;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -51,8 +51,8 @@ public final class NamespacesCommand implements Callable<Integer> {
         if (output.isJson()) {
             invocation.out().println(Json.pretty(new Namespaces(namespaces, null)));
         } else {
-            Table table = Amounts.table();
-            namespaces.forEach(one -> Amounts.addRow(table, one.namespace(), limit -> cell(one, limit)));
+            Table table = AmountText.table();
+            namespaces.forEach(one -> AmountText.addRow(table, one.namespace(), limit -> cell(one, limit)));
             table.print(invocation.out());
         }
         return ExitCode.OK;
@@ -72,15 +72,15 @@ public final class NamespacesCommand implements Callable<Integer> {
 
     /** The answer, unless it is a refusal. */
     static Answer accepted(Answer answer) {
-        if (Refusal.hasCode(answer, "not-found")) {
-            throw Refusal.olderNode(answer.server(), "managing namespaces", "");
+        if (ApiErrors.hasCode(answer, "not-found")) {
+            throw ApiErrors.olderNode(answer.server(), "managing namespaces", "");
         }
-        return Refusal.orAnswer(answer);
+        return ApiErrors.requireSuccess(answer);
     }
 
     private static String cell(Usage namespace, NamespaceLimit limit) {
         Long max = namespace.limits().get(limit.word());
-        return Amounts.text(limit, namespace.used().getOrDefault(limit.word(), 0L))
-                + (max == null ? "" : "/" + Amounts.text(limit, max));
+        return AmountText.text(limit, namespace.used().getOrDefault(limit.word(), 0L))
+                + (max == null ? "" : "/" + AmountText.text(limit, max));
     }
 }

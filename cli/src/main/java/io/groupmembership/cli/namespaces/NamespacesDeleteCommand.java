@@ -3,15 +3,15 @@ package io.groupmembership.cli.namespaces;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.ParentOptions;
+import io.groupmembership.cli.ParentOptionsCheck;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Count;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.cli.show.Plural;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
             "continue above the earlier ones. Exits with 4 if it has members."
         })
 final class NamespacesDeleteCommand implements Callable<Integer> {
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final Invocation invocation;
 
@@ -70,12 +70,12 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ParentOptions.refuse(spec, "gm namespaces delete NAMESPACE OPTIONS");
+        ParentOptionsCheck.refuse(spec, "gm namespaces delete NAMESPACE OPTIONS");
         String path = ApiPath.namespace(namespace) + (evict ? "?evict=true" : "");
         ApiClient client = servers.client(invocation);
         long begunNanos = System.nanoTime();
         Answer answer = client.send(Request.write("DELETE", path, null));
-        if (Refusal.hasCode(answer, "unknown-namespace")) {
+        if (ApiErrors.hasCode(answer, "unknown-namespace")) {
             throw new CliFailure(ExitCode.NOT_FOUND, "the namespace " + namespace + " has no groups and no keys");
         }
         NamespacesCommand.accepted(answer);
@@ -87,13 +87,13 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
                 throw new CliFailure(ExitCode.CONFLICT, unfinished(members));
             }
             if (members > 0 && !told) {
-                invocation.err().println("waiting for the end of " + Count.of(members, "evicted member"));
+                invocation.err().println("waiting for the end of " + Plural.of(members, "evicted member"));
                 told = true;
             }
-            Thread.sleep(PAUSE);
+            Thread.sleep(RETRY_DELAY);
             answer = client.send(Request.write("DELETE", path, null));
             // the last members may have taken the rest with them
-            if (!Refusal.hasCode(answer, "unknown-namespace")) {
+            if (!ApiErrors.hasCode(answer, "unknown-namespace")) {
                 NamespacesCommand.accepted(answer);
             }
         }
@@ -104,7 +104,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
     private String unfinished(long members) {
         return members == 0
                 ? namespace + " still has data: run this again"
-                : namespace + " still has " + Count.of(members, "member")
+                : namespace + " still has " + Plural.of(members, "member")
                         + ": run this again. If members keep joining, stop them, or set the namespace's limit of"
                         + " members to 0";
     }

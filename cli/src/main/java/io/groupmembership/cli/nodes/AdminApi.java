@@ -3,8 +3,8 @@ package io.groupmembership.cli.nodes;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -26,11 +26,11 @@ import java.util.Optional;
 
 /** Sends requests to the admin ports of nodes, each only once. */
 final class AdminApi {
-    private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
-    private static final Duration TELL_LIMIT = Duration.ofSeconds(6);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(6);
 
     /** The node looks for a leader for 3 s, and then closes its log. */
-    private static final Duration RECOVER_LIMIT = Duration.ofSeconds(30);
+    private static final Duration RECOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String STATE = "/v1/raft";
 
@@ -41,8 +41,8 @@ final class AdminApi {
     }
 
     /** The base URL of an admin port. */
-    URI url(HostPort place) {
-        return connector.url(place);
+    URI url(HostPort hostPort) {
+        return connector.url(hostPort);
     }
 
     /** The node's own state; empty if it does not answer with one. */
@@ -58,11 +58,11 @@ final class AdminApi {
     RaftState requiredState(URI node) {
         Answer answer;
         try {
-            answer = new ApiClient(connector, List.of(node), ASK_LIMIT).send(Request.get(STATE));
+            answer = new ApiClient(connector, List.of(node), READ_TIMEOUT).send(Request.get(STATE));
         } catch (CliFailure e) {
             throw e.exitCode() == ExitCode.UNAVAILABLE ? noAnswer(node) : e;
         }
-        return Json.read(Refusal.orAnswer(answer).body(), RaftState.class);
+        return Json.read(ApiErrors.requireSuccess(answer).body(), RaftState.class);
     }
 
     static CliFailure noAnswer(URI node) {
@@ -70,9 +70,9 @@ final class AdminApi {
     }
 
     /** Whether anything accepts connections there, even a process that hangs. */
-    boolean listens(HostPort place) {
+    boolean listens(HostPort hostPort) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress(place.host(), place.port()), (int) ASK_LIMIT.toMillis());
+            socket.connect(new InetSocketAddress(hostPort.host(), hostPort.port()), (int) READ_TIMEOUT.toMillis());
             return true;
         } catch (IOException e) {
             return false;
@@ -81,27 +81,27 @@ final class AdminApi {
 
     /** @param node the base URL of its API for clients */
     boolean isReady(URI node) {
-        return ApiClient.once(connector, node, Request.get("/q/health/ready"), ASK_LIMIT)
+        return ApiClient.sendOnce(connector, node, Request.get("/q/health/ready"), READ_TIMEOUT)
                 .filter(answer -> answer.status() == 200)
                 .isPresent();
     }
 
     Optional<Answer> recover(URI node, RecoverRequest request) {
-        return ApiClient.once(connector, node, request("POST", STATE + "/recover", request), RECOVER_LIMIT);
+        return ApiClient.sendOnce(connector, node, request("POST", STATE + "/recover", request), RECOVER_TIMEOUT);
     }
 
     Optional<Answer> form(URI node, FormRequest request) {
-        return ApiClient.once(connector, node, request("POST", STATE + "/form", request), TELL_LIMIT);
+        return ApiClient.sendOnce(connector, node, request("POST", STATE + "/form", request), WRITE_TIMEOUT);
     }
 
-    /** @param limit must be long enough for a new node to fetch a snapshot */
-    Optional<Answer> configure(URI leader, ConfigurationRequest request, Duration limit) {
-        return ApiClient.once(connector, leader, request("PUT", STATE + "/configuration", request), limit);
+    /** @param timeout must be long enough for a new node to fetch a snapshot */
+    Optional<Answer> configure(URI leader, ConfigurationRequest request, Duration timeout) {
+        return ApiClient.sendOnce(connector, leader, request("PUT", STATE + "/configuration", request), timeout);
     }
 
     Optional<Answer> moveLeadership(URI leader, String nodeId) {
-        return ApiClient.once(
-                connector, leader, request("POST", STATE + "/leader", new LeaderRequest(nodeId)), TELL_LIMIT);
+        return ApiClient.sendOnce(
+                connector, leader, request("POST", STATE + "/leader", new LeaderRequest(nodeId)), WRITE_TIMEOUT);
     }
 
     private static Request request(String method, String path, Object body) {

@@ -2,8 +2,8 @@ package io.groupmembership.cli.nodes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * if a majority of the old nodes ran again, there would be two clusters.
  */
 public final class AdminRecovery {
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final AdminApi api;
     private final HostPort admin;
@@ -39,16 +39,16 @@ public final class AdminRecovery {
         this.lost = Stream.concat(survivor.peers().stream(), survivor.oldPeers().stream())
                 .distinct()
                 .filter(peer -> !peer.peerId().equals(survivor.peerId()))
-                .map(this::look)
+                .map(this::observe)
                 .toList();
     }
 
     /** Asks the survivor, and every other node in its configuration. */
-    public static AdminRecovery look(Connector connector, String admin) {
+    public static AdminRecovery observe(Connector connector, String admin) {
         return new AdminRecovery(new AdminApi(connector), ChangeOptions.address("--admin", admin));
     }
 
-    private LostNode look(RaftState.Peer peer) {
+    private LostNode observe(RaftState.Peer peer) {
         HostPort itsAdmin = NodePorts.adminApi(peer);
         Optional<RaftState> answer = api.state(api.url(itsAdmin));
         boolean listens = answer.isEmpty() && (api.listens(itsAdmin) || api.listens(HostPort.parse(peer.address())));
@@ -133,7 +133,7 @@ public final class AdminRecovery {
     }
 
     /** Looks again, because the user may have taken a long time to confirm. */
-    public AdminRecovery again(List<String> destroyed) {
+    public AdminRecovery recheck(List<String> destroyed) {
         AdminRecovery now = new AdminRecovery(api, admin);
         if (!now.survivor.peerId().equals(survivor.peerId())) {
             throw conflict("the node at " + admin + " has another volume now: nothing was changed");
@@ -145,10 +145,10 @@ public final class AdminRecovery {
     /**
      * Recovers the cluster, and returns its new epoch once the survivor serves clients. Call {@link #check} first.
      *
-     * @param tell gets a line for each step
+     * @param progress gets a line for each step
      */
-    public long run(Duration limit, Consumer<String> tell) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+    public long run(Duration timeout, Consumer<String> progress) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         String nodeId = survivor.nodeId();
         URI at = api.url(admin);
         long epoch = survivor.recoveryEpoch() + (hasBegun() ? 0 : 1);
@@ -157,17 +157,17 @@ public final class AdminRecovery {
                     .orElseThrow(() -> new CliFailure(
                             ExitCode.UNAVAILABLE,
                             admin + " did not answer, but may have begun the recovery: run the same command again"));
-            Refusal.orAnswer(answer);
-            tell.accept(nodeId + " stops. If systemd does not run it, start it again");
+            ApiErrors.requireSuccess(answer);
+            progress.accept(nodeId + " stops. If systemd does not run it, start it again");
         }
-        String late = "not done after " + DurationText.of(limit.toMillis()) + ": " + nodeId;
+        String late = "not done after " + DurationText.of(timeout.toMillis()) + ": " + nodeId;
         await(
                 () -> api.state(at)
                         .filter(state -> state.recoveryEpoch() == epoch && state.leader() != null)
                         .isPresent(),
                 deadlineNanos,
                 late + " has not started again. Start it, and it completes the recovery");
-        tell.accept(nodeId + " waits until the leases of all members have expired");
+        progress.accept(nodeId + " waits until the leases of all members have expired");
         HostPort http = NodePorts.httpApi(admin);
         await(
                 () -> api.isReady(api.url(http)),
@@ -181,7 +181,7 @@ public final class AdminRecovery {
             if (System.nanoTime() - deadlineNanos >= 0) {
                 throw new CliFailure(ExitCode.UNAVAILABLE, late);
             }
-            Thread.sleep(POLL);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

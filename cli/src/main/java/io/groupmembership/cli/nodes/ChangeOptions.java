@@ -3,7 +3,7 @@ package io.groupmembership.cli.nodes;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.local.LocalChange;
+import io.groupmembership.cli.local.LocalNodesEditor;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption.OutputFormat;
@@ -62,15 +62,15 @@ final class ChangeOptions {
             List<HostPort> nodes =
                     admin.stream().map(text -> address("--admin", text)).toList();
             AdminApi api = new AdminApi(machines.connector(invocation));
-            return run(invocation, api, change, new NodeLocation.Elsewhere(nodes), address);
+            return run(invocation, api, change, new NodeHosting.Remote(nodes), address);
         }
-        try (LocalChange local = LocalChange.begin(machines.directory(invocation))) {
+        try (LocalNodesEditor local = LocalNodesEditor.begin(machines.directory(invocation))) {
             AdminApi api = new AdminApi(machines.connector(invocation));
             return run(
                     invocation,
                     api,
                     change,
-                    new LocalLocation(local, change == ChangePlan.Change.ADD && at.isEmpty()),
+                    new LocalHosting(local, change == ChangePlan.Change.ADD && at.isEmpty()),
                     address);
         }
     }
@@ -84,11 +84,11 @@ final class ChangeOptions {
     }
 
     private int run(
-            Invocation invocation, AdminApi api, ChangePlan.Change change, NodeLocation place, Optional<HostPort> at)
+            Invocation invocation, AdminApi api, ChangePlan.Change change, NodeHosting hosting, Optional<HostPort> at)
             throws IOException, InterruptedException {
         boolean json = output == OutputFormat.json;
-        ChangeRun run =
-                new ChangeRun(api, change, nodeId, place, new Observer(api, place, nodeId, at), timeout, step -> {
+        ChangeExecutor run = new ChangeExecutor(
+                api, change, nodeId, hosting, new ChangeObserver(api, hosting, nodeId, at), timeout, step -> {
                     if (!json) {
                         invocation
                                 .out()
@@ -96,7 +96,7 @@ final class ChangeOptions {
                         invocation.out().flush();
                     }
                 });
-        ChangeRun.Outcome outcome = run.run();
+        ChangeExecutor.Outcome outcome = run.run();
         invocation.out().println(json ? Json.pretty(outcome) : outcome.result());
         return ExitCode.OK;
     }

@@ -2,15 +2,15 @@ package io.groupmembership.cli.nodes;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.local.LocalNode;
+import io.groupmembership.cli.nodes.ChangeStep.ArchiveDirectory;
 import io.groupmembership.cli.nodes.ChangeStep.Configure;
 import io.groupmembership.cli.nodes.ChangeStep.Done;
-import io.groupmembership.cli.nodes.ChangeStep.ForgetHere;
+import io.groupmembership.cli.nodes.ChangeStep.ForgetLocalNode;
 import io.groupmembership.cli.nodes.ChangeStep.Form;
 import io.groupmembership.cli.nodes.ChangeStep.MoveLeadership;
 import io.groupmembership.cli.nodes.ChangeStep.Refuse;
-import io.groupmembership.cli.nodes.ChangeStep.SetAside;
+import io.groupmembership.cli.nodes.ChangeStep.SaveLocalNode;
 import io.groupmembership.cli.nodes.ChangeStep.Wait;
-import io.groupmembership.cli.nodes.ChangeStep.WriteHere;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.RaftState;
@@ -46,29 +46,29 @@ final class ChangePlan {
     }
 
     private final String nodeId;
-    private final Observation seen;
+    private final Observation observed;
     private final boolean begun;
 
-    private ChangePlan(String nodeId, Observation seen, boolean begun) {
+    private ChangePlan(String nodeId, Observation observed, boolean begun) {
         this.nodeId = nodeId;
-        this.seen = seen;
+        this.observed = observed;
         this.begun = begun;
     }
 
     /** @param begun whether this run of the command has carried out a step */
-    static ChangeStep next(Change change, String nodeId, Observation seen, boolean begun) {
-        ChangePlan plan = new ChangePlan(nodeId, seen, begun);
-        if (!seen.leader().oldPeers().isEmpty()) {
+    static ChangeStep next(Change change, String nodeId, Observation observed, boolean begun) {
+        ChangePlan plan = new ChangePlan(nodeId, observed, begun);
+        if (!observed.leader().oldPeers().isEmpty()) {
             return new Wait("another configuration change to finish");
         }
-        if (!seen.isSettled()) {
+        if (!observed.isSettled()) {
             return new Wait("the leader to hear from the other nodes");
         }
         return switch (change) {
             case ADD -> plan.add();
-            case REMOVE -> seen.peer(nodeId).map(plan::remove).orElseGet(plan::clearAway);
-            case TRANSFER -> seen.peer(nodeId).map(plan::transfer).orElseGet(plan::unknown);
-            case REPLACE -> seen.peer(nodeId).map(plan::replace).orElseGet(plan::admitSuccessor);
+            case REMOVE -> observed.peer(nodeId).map(plan::remove).orElseGet(plan::cleanUp);
+            case TRANSFER -> observed.peer(nodeId).map(plan::transfer).orElseGet(plan::unknown);
+            case REPLACE -> observed.peer(nodeId).map(plan::replace).orElseGet(plan::admitSuccessor);
         };
     }
 
@@ -76,7 +76,7 @@ final class ChangePlan {
         return new Refuse(
                 ExitCode.NOT_FOUND,
                 nodeId + " is not in the cluster; its nodes are "
-                        + seen.peers().stream()
+                        + observed.peers().stream()
                                 .map(peer -> PeerId.nodeId(peer.peerId()))
                                 .sorted()
                                 .collect(Collectors.joining(", ")));
@@ -85,34 +85,35 @@ final class ChangePlan {
     // ---- add
 
     private ChangeStep add() {
-        Optional<RaftState.Peer> in = seen.peer(nodeId);
-        if (in.isPresent()) {
-            return alreadyIn(in.get());
+        Optional<RaftState.Peer> current = observed.peer(nodeId);
+        if (current.isPresent()) {
+            return alreadyAdded(current.get());
         }
-        if (seen.peers().size() >= Limits.NODES) {
+        if (observed.peers().size() >= Limits.NODES) {
             return new Refuse(
                     ExitCode.CONFLICT, "the cluster already has " + Limits.NODES + " nodes, which is the maximum");
         }
-        Optional<ChangeStep> start = seen.here().flatMap(this::startHere);
+        Optional<ChangeStep> start = observed.localState().flatMap(this::startLocally);
         return start.orElseGet(this::admit);
     }
 
     private ChangeStep admit() {
         return withOurVolume(node ->
-                new Configure("admit " + nodeId, ConfigurationRequest.admitting(seen.peers(), addresses(node))));
+                new Configure("admit " + nodeId, ConfigurationRequest.admitting(observed.peers(), addresses(node))));
     }
 
-    private Optional<ChangeStep> startHere(Observation.Here here) {
-        if (here.listed().isEmpty()) {
+    private Optional<ChangeStep> startLocally(Observation.LocalState localState) {
+        if (localState.listed().isEmpty()) {
             return Optional.of(
-                    here.directory()
-                            ? new SetAside(nodeId)
-                            : here.offer()
-                                    .<ChangeStep>map(offer -> new WriteHere(
+                    localState.directory()
+                            ? new ArchiveDirectory(nodeId)
+                            : localState
+                                    .offer()
+                                    .<ChangeStep>map(offer -> new SaveLocalNode(
                                             "start " + nodeId + " with an empty volume at " + offer.http(), offer))
                                     .orElseGet(() -> new Refuse(ExitCode.ERROR, "no free ports for " + nodeId)));
         }
-        return switch (here.listed().get().state()) {
+        return switch (localState.listed().get().state()) {
             case RUNNING -> Optional.empty();
             case LEAVING, STOPPED ->
                 Optional.of(new Refuse(
@@ -121,27 +122,30 @@ final class ChangePlan {
         };
     }
 
-    private ChangeStep alreadyIn(RaftState.Peer in) {
-        Optional<RaftState> there = seen.candidate();
+    private ChangeStep alreadyAdded(RaftState.Peer current) {
+        Optional<RaftState> there = observed.candidate();
         if (there.isPresent() && there.get().nodeId().equals(nodeId)) {
-            if (!there.get().peerId().equals(in.peerId())) {
+            if (!there.get().peerId().equals(current.peerId())) {
                 return new Refuse(
                         ExitCode.CONFLICT,
-                        nodeId + " is in the cluster at " + in.address() + ", with a different volume from the one at "
-                                + seen.candidateAt() + ": if the old volume is lost, use gm nodes replace " + nodeId
+                        nodeId + " is in the cluster at " + current.address()
+                                + ", with a different volume from the one at "
+                                + observed.candidateAt() + ": if the old volume is lost, use gm nodes replace " + nodeId
                                 + "; if its address has changed, remove it, then add it");
             }
-            if (!in.equals(there.get().self()) && there.get().self() != null) {
+            if (!current.equals(there.get().self()) && there.get().self() != null) {
                 return new Refuse(
                         ExitCode.CONFLICT,
-                        nodeId + " is in the cluster at " + in.address() + ", but now runs at "
+                        nodeId + " is in the cluster at " + current.address() + ", but now runs at "
                                 + addresses(there.get()).address() + ": remove it, then add it with an empty volume");
             }
         }
         if (begun) {
-            return seen.takesPart(in) ? new Done(nodeId + " was added: " + nodes()) : new Wait(nodeId + " to catch up");
+            return observed.isActive(current)
+                    ? new Done(nodeId + " was added: " + nodes())
+                    : new Wait(nodeId + " to catch up");
         }
-        return new Refuse(ExitCode.CONFLICT, nodeId + " is already in the cluster, at " + in.address());
+        return new Refuse(ExitCode.CONFLICT, nodeId + " is already in the cluster, at " + current.address());
     }
 
     private interface Next {
@@ -150,26 +154,27 @@ final class ChangePlan {
 
     /** Continues with the joining node once its volume belongs to this cluster. */
     private ChangeStep withOurVolume(Next next) {
-        if (seen.candidate().isEmpty()) {
-            return new Wait(nodeId + " to answer at " + seen.candidateAt());
+        if (observed.candidate().isEmpty()) {
+            return new Wait(nodeId + " to answer at " + observed.candidateAt());
         }
-        RaftState node = seen.candidate().get();
+        RaftState node = observed.candidate().get();
         if (!node.nodeId().equals(nodeId)) {
             return new Refuse(
                     ExitCode.CONFLICT,
-                    "the node at " + seen.candidateAt() + " is " + node.nodeId() + ", not " + nodeId);
+                    "the node at " + observed.candidateAt() + " is " + node.nodeId() + ", not " + nodeId);
         }
         if (node.role().equals(Observation.UNFORMED)) {
             return new Form(node);
         }
-        if (!node.clusterId().equals(seen.leader().clusterId())
-                || node.recoveryEpoch() != seen.leader().recoveryEpoch()) {
+        if (!node.clusterId().equals(observed.leader().clusterId())
+                || node.recoveryEpoch() != observed.leader().recoveryEpoch()) {
             return new Refuse(
                     ExitCode.CONFLICT,
-                    "the volume of " + nodeId + " at " + seen.candidateAt() + " belongs to cluster " + node.clusterId()
+                    "the volume of " + nodeId + " at " + observed.candidateAt() + " belongs to cluster "
+                            + node.clusterId()
                             + ", recovery epoch " + node.recoveryEpoch() + ", but this cluster is "
-                            + seen.leader().clusterId() + ", recovery epoch "
-                            + seen.leader().recoveryEpoch() + ": start it with an empty volume");
+                            + observed.leader().clusterId() + ", recovery epoch "
+                            + observed.leader().recoveryEpoch() + ": start it with an empty volume");
         }
         if (node.self() == null) {
             return new Refuse(ExitCode.ERROR, nodeId + " does not report its addresses: is it an older version?");
@@ -183,44 +188,46 @@ final class ChangePlan {
 
     // ---- remove
 
-    private ChangeStep remove(RaftState.Peer in) {
-        if (seen.peers().size() == 1) {
+    private ChangeStep remove(RaftState.Peer current) {
+        if (observed.peers().size() == 1) {
             return new Refuse(ExitCode.CONFLICT, nodeId + " is the last node: gm down stops it");
         }
-        List<String> settling = seen.leader().mustSettleBefore(nodeId);
+        List<String> settling = observed.leader().mustSettleBefore(nodeId);
         if (!settling.isEmpty()) {
             return new Wait("the seats of " + String.join(", ", settling));
         }
-        return leadershipAway(in, seen.peers().size() - 1)
-                .or(() -> seen.here()
-                        .flatMap(Observation.Here::listed)
+        return moveLeadershipAway(current, observed.peers().size() - 1)
+                .or(() -> observed.localState()
+                        .flatMap(Observation.LocalState::listed)
                         .filter(node -> node.state() == LocalNode.State.RUNNING)
-                        .map(node ->
-                                new WriteHere("mark " + nodeId + " for removal", node.in(LocalNode.State.LEAVING))))
-                .orElseGet(() -> new Configure("remove " + nodeId, ConfigurationRequest.removing(seen.peers(), in)));
+                        .map(node -> new SaveLocalNode(
+                                "mark " + nodeId + " for removal", node.withState(LocalNode.State.LEAVING))))
+                .orElseGet(() ->
+                        new Configure("remove " + nodeId, ConfigurationRequest.removing(observed.peers(), current)));
     }
 
     /** Cleans up after a node that is not in the cluster any more. */
-    private ChangeStep clearAway() {
-        return seen.here()
-                .flatMap(this::clearAwayHere)
+    private ChangeStep cleanUp() {
+        return observed.localState()
+                .flatMap(this::cleanUpLocally)
                 .orElseGet(() -> begun ? new Done(nodeId + " was removed: " + nodes()) : unknown());
     }
 
-    private Optional<ChangeStep> clearAwayHere(Observation.Here here) {
-        return stopped(here, () -> here.listed().map(_ -> new ForgetHere(nodeId)));
+    private Optional<ChangeStep> cleanUpLocally(Observation.LocalState localState) {
+        return stopAndArchive(localState, () -> localState.listed().map(_ -> new ForgetLocalNode(nodeId)));
     }
 
     /** Stops a node and sets its directory aside, then continues. */
-    private Optional<ChangeStep> stopped(Observation.Here here, Supplier<Optional<ChangeStep>> then) {
-        Optional<LocalNode> running = here.listed().filter(LocalNode::runs);
+    private Optional<ChangeStep> stopAndArchive(
+            Observation.LocalState localState, Supplier<Optional<ChangeStep>> then) {
+        Optional<LocalNode> running = localState.listed().filter(LocalNode::runs);
         if (running.isPresent()) {
-            return Optional.of(new WriteHere("stop " + nodeId, running.get().in(LocalNode.State.STOPPED)));
+            return Optional.of(new SaveLocalNode("stop " + nodeId, running.get().withState(LocalNode.State.STOPPED)));
         }
-        if (here.running()) {
+        if (localState.running()) {
             return Optional.of(new Wait("the process of " + nodeId + " to end"));
         }
-        return here.directory() ? Optional.of(new SetAside(nodeId)) : then.get();
+        return localState.directory() ? Optional.of(new ArchiveDirectory(nodeId)) : then.get();
     }
 
     /**
@@ -228,11 +235,11 @@ final class ChangePlan {
      *
      * @param size of the cluster in which the others must have a majority
      */
-    private Optional<ChangeStep> leadershipAway(RaftState.Peer from, int size) {
-        if (!seen.leader().peerId().equals(from.peerId())) {
+    private Optional<ChangeStep> moveLeadershipAway(RaftState.Peer from, int size) {
+        if (!observed.leader().peerId().equals(from.peerId())) {
             return Optional.empty();
         }
-        List<RaftState.Peer> others = seen.othersTakingPart(from);
+        List<RaftState.Peer> others = observed.otherActivePeers(from);
         if (others.size() < size / 2 + 1) {
             return Optional.of(noMajority(others.size(), size));
         }
@@ -248,87 +255,93 @@ final class ChangePlan {
 
     // ---- replace
 
-    private ChangeStep replace(RaftState.Peer in) {
-        int size = seen.peers().size();
-        if (isWhole(in)) {
+    private ChangeStep replace(RaftState.Peer current) {
+        int size = observed.peers().size();
+        if (isHealthy(current)) {
             return begun
                     ? new Done(nodeId + " was replaced by a new peer: " + nodes())
                     : new Refuse(
                             ExitCode.CONFLICT, nodeId + " works with its current volume: there is nothing to replace");
         }
-        if (answersWith(in)) {
+        if (answersWith(current)) {
             return new Wait(nodeId + " to catch up with its current volume");
         }
-        Optional<ChangeStep> away = leadershipAway(in, size);
+        Optional<ChangeStep> away = moveLeadershipAway(current, size);
         if (away.isPresent()) {
             return away.get();
         }
-        int others = seen.othersTakingPart(in).size();
+        int others = observed.otherActivePeers(current).size();
         if (others < size / 2 + 1) {
             return noMajority(others, size);
         }
-        return seen.here().flatMap(here -> startAnew(here, in)).orElseGet(() -> takeOldPeerOut(in));
+        return observed.localState()
+                .flatMap(localState -> restartEmpty(localState, current))
+                .orElseGet(() -> removeOldPeer(current));
     }
 
     /** The peer is active and has its volume, so it needs no replacement. */
-    private boolean isWhole(RaftState.Peer in) {
-        return hasVolumeOf(in) && seen.takesPart(in);
+    private boolean isHealthy(RaftState.Peer current) {
+        return hasVolumeOf(current) && observed.isActive(current);
     }
 
     /** The node runs with the current peer's volume, so it is still starting and needs no replacement. */
-    private boolean answersWith(RaftState.Peer in) {
-        return hasVolumeOf(in)
-                && (begun || seen.here().isPresent())
-                && seen.candidate()
-                        .filter(node -> node.peerId().equals(in.peerId()))
+    private boolean answersWith(RaftState.Peer current) {
+        return hasVolumeOf(current)
+                && (begun || observed.localState().isPresent())
+                && observed.candidate()
+                        .filter(node -> node.peerId().equals(current.peerId()))
                         .isPresent();
     }
 
-    private boolean hasVolumeOf(RaftState.Peer in) {
-        return seen.here()
-                .map(here -> here.volume().equals(Optional.of(in.peerId()))
-                        && here.listed().filter(node -> !node.runs()).isEmpty())
+    private boolean hasVolumeOf(RaftState.Peer current) {
+        return observed.localState()
+                .map(localState -> localState.volume().equals(Optional.of(current.peerId()))
+                        && localState.listed().filter(node -> !node.runs()).isEmpty())
                 .orElse(true);
     }
 
-    private Optional<ChangeStep> startAnew(Observation.Here here, RaftState.Peer in) {
-        Optional<LocalNode> listed = here.listed();
+    private Optional<ChangeStep> restartEmpty(Observation.LocalState localState, RaftState.Peer current) {
+        Optional<LocalNode> listed = localState.listed();
         if (listed.isEmpty()) {
             return Optional.empty();
         }
         LocalNode node = listed.get();
-        boolean another =
-                here.volume().filter(volume -> !volume.equals(in.peerId())).isPresent();
-        if (node.runs() && !node.founder() && (another || node.replaces().equals(in.peerId()))) {
+        boolean another = localState
+                .volume()
+                .filter(volume -> !volume.equals(current.peerId()))
+                .isPresent();
+        if (node.runs() && !node.founder() && (another || node.replaces().equals(current.peerId()))) {
             return Optional.empty();
         }
-        return stopped(
-                here,
-                () -> Optional.of(
-                        new WriteHere("start " + nodeId + " with an empty volume", node.insteadOf(in.peerId()))));
+        return stopAndArchive(
+                localState,
+                () -> Optional.of(new SaveLocalNode(
+                        "start " + nodeId + " with an empty volume", node.replacing(current.peerId()))));
     }
 
     /** Removes the old peer once the new one is ready to join. */
-    private ChangeStep takeOldPeerOut(RaftState.Peer in) {
-        if (seen.candidate().filter(node -> node.peerId().equals(in.peerId())).isPresent()) {
+    private ChangeStep removeOldPeer(RaftState.Peer current) {
+        if (observed.candidate()
+                .filter(node -> node.peerId().equals(current.peerId()))
+                .isPresent()) {
             return new Refuse(
                     ExitCode.CONFLICT,
-                    "the node at " + seen.candidateAt() + " still has the old volume of " + nodeId
+                    "the node at " + observed.candidateAt() + " still has the old volume of " + nodeId
                             + ": start it with an empty one first");
         }
-        return withOurVolume(_ ->
-                new Configure("remove the old peer of " + nodeId, ConfigurationRequest.removing(seen.peers(), in)));
+        return withOurVolume(_ -> new Configure(
+                "remove the old peer of " + nodeId, ConfigurationRequest.removing(observed.peers(), current)));
     }
 
     /** The old peer has been removed, by this command or by an interrupted one. */
     private ChangeStep admitSuccessor() {
         boolean isSuccessor = begun
-                || seen.candidate()
+                || observed.candidate()
                         .filter(node -> node.nodeId().equals(nodeId)
-                                && node.clusterId().equals(seen.leader().clusterId()))
+                                && node.clusterId().equals(observed.leader().clusterId()))
                         .isPresent()
-                || seen.here()
-                        .flatMap(Observation.Here::listed)
+                || observed.localState()
+                        .flatMap(Observation.LocalState::listed)
                         .filter(node -> node.state() == LocalNode.State.RUNNING
                                 && !node.replaces().isEmpty())
                         .isPresent();
@@ -338,11 +351,11 @@ final class ChangePlan {
     // ---- transfer
 
     private ChangeStep transfer(RaftState.Peer to) {
-        if (seen.leader().peerId().equals(to.peerId())) {
+        if (observed.leader().peerId().equals(to.peerId())) {
             return new Done(nodeId + (begun ? " leads" : " already leads"));
         }
-        if (!seen.takesPart(to)) {
-            return seen.answers(to)
+        if (!observed.isActive(to)) {
+            return observed.answers(to)
                     ? new Wait(nodeId + " to catch up")
                     : new Refuse(ExitCode.CONFLICT, nodeId + " can't lead: it does not answer");
         }
@@ -350,8 +363,8 @@ final class ChangePlan {
     }
 
     private String nodes() {
-        return seen.peers().size() == 1
+        return observed.peers().size() == 1
                 ? "the cluster has 1 node"
-                : "the cluster has " + seen.peers().size() + " nodes";
+                : "the cluster has " + observed.peers().size() + " nodes";
     }
 }

@@ -7,13 +7,13 @@ import io.groupmembership.protocol.api.RaftState;
 /** The next step of a change of the nodes. */
 sealed interface ChangeStep {
     /** Saves the wanted state of a node that {@code gm up} runs here. */
-    record WriteHere(String what, LocalNode node) implements ChangeStep {}
+    record SaveLocalNode(String what, LocalNode node) implements ChangeStep {}
 
     /** Moves the directory of a stopped node out of the way. */
-    record SetAside(String nodeId) implements ChangeStep {}
+    record ArchiveDirectory(String nodeId) implements ChangeStep {}
 
     /** Makes {@code gm up} forget the node. */
-    record ForgetHere(String nodeId) implements ChangeStep {}
+    record ForgetLocalNode(String nodeId) implements ChangeStep {}
 
     /** Tells a node with an empty volume which cluster it belongs to. */
     record Form(RaftState node) implements ChangeStep {}
@@ -27,7 +27,7 @@ sealed interface ChangeStep {
     record Wait(String what) implements ChangeStep {}
 
     /** @param exitCode one of {@link io.groupmembership.cli.ExitCode} */
-    record Refuse(int exitCode, String why) implements ChangeStep {}
+    record Refuse(int exitCode, String reason) implements ChangeStep {}
 
     record Done(String what) implements ChangeStep {}
 }

@@ -3,7 +3,7 @@ package io.groupmembership.cli.nodes;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.Refusal;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
         footer = {"", "The cluster has one node and serves at once. Add more with gm nodes add."})
 final class NodesFormCommand implements Callable<Integer> {
     private static final int ONE_PEER = 1;
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Invocation invocation;
 
@@ -71,7 +71,7 @@ final class NodesFormCommand implements Callable<Integer> {
         String clusterId = UUID.randomUUID().toString();
         Answer answer = api.form(node, new FormRequest(state.peerId(), clusterId, name, 0L, true, ONE_PEER))
                 .orElseThrow(() -> AdminApi.noAnswer(node));
-        Refusal.orAnswer(answer);
+        ApiErrors.requireSuccess(answer);
         awaitLeader(api, node);
         invocation
                 .out()
@@ -84,14 +84,14 @@ final class NodesFormCommand implements Callable<Integer> {
 
     /** Waits until the node has restarted its server with the new cluster and elected itself. */
     private void awaitLeader(AdminApi api, URI node) throws InterruptedException {
-        long endNanos = System.nanoTime() + LIMIT.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (api.state(node).filter(state -> state.role().equals("leader")).isEmpty()) {
             if (System.nanoTime() - endNanos >= 0) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,
-                        nodeId + " was formed, but does not lead after " + LIMIT.toSeconds() + " s: read its log");
+                        nodeId + " was formed, but does not lead after " + TIMEOUT.toSeconds() + " s: read its log");
             }
-            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 }

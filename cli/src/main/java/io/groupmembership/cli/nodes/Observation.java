@@ -14,14 +14,14 @@ import java.util.Optional;
  * @param states the states of the peers that answer, by peerId
  * @param candidate the state of the node at the admin port where the changed node runs, or will run
  * @param candidateAt that admin port, for messages
- * @param here the node on this machine; empty if no {@code gm up} here runs the cluster
+ * @param localState the node on this machine; empty if no {@code gm up} here runs the cluster
  */
 record Observation(
         RaftState leader,
         Map<String, RaftState> states,
         Optional<RaftState> candidate,
         String candidateAt,
-        Optional<Here> here) {
+        Optional<LocalState> localState) {
     /** A follower that lacks more entries than this must fetch a snapshot, or takes long to catch up. */
     private static final long CAUGHT_UP_ENTRIES = 10_000;
 
@@ -36,7 +36,7 @@ record Observation(
      * @param directory whether its data directory exists
      * @param volume the peerId in the directory; empty if it is lost
      */
-    record Here(
+    record LocalState(
             Optional<LocalNode> listed,
             Optional<LocalNode> offer,
             boolean running,
@@ -63,7 +63,7 @@ record Observation(
     }
 
     /** Whether the peer answers, the leader hears from it, and it has nearly all of the leader's log. */
-    boolean takesPart(RaftState.Peer peer) {
+    boolean isActive(RaftState.Peer peer) {
         return !leader.silentPeers().contains(peer.peerId())
                 && Optional.ofNullable(states.get(peer.peerId()))
                         .filter(state -> state.leader() != null
@@ -74,9 +74,9 @@ record Observation(
     }
 
     /** The active peers other than this one. */
-    List<RaftState.Peer> othersTakingPart(RaftState.Peer but) {
+    List<RaftState.Peer> otherActivePeers(RaftState.Peer but) {
         return peers().stream()
-                .filter(peer -> !peer.equals(but) && takesPart(peer))
+                .filter(peer -> !peer.equals(but) && isActive(peer))
                 .toList();
     }
 }

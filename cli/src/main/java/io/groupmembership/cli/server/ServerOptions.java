@@ -10,7 +10,7 @@ import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.kubernetes.KubernetesCluster;
 import io.groupmembership.cli.kubernetes.KubernetesOptions;
 import io.groupmembership.cli.local.ClusterDirectory;
-import io.groupmembership.cli.local.UpFile;
+import io.groupmembership.cli.local.UpPidFile;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -95,7 +95,7 @@ public final class ServerOptions {
     }
 
     private static Optional<List<URI>> localNodes(ClusterDirectory directory) {
-        if (UpFile.read(directory.upFile()).isEmpty()) {
+        if (UpPidFile.read(directory.upFile()).isEmpty()) {
             return Optional.empty();
         }
         try {

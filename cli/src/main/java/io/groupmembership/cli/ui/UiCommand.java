@@ -44,7 +44,7 @@ public final class UiCommand implements Callable<Integer> {
             show(first.server() + "/");
             return ExitCode.OK;
         }
-        try (UiRelay relay = new UiRelay(target.connector(), target.servers())) {
+        try (UiProxy relay = new UiProxy(target.connector(), target.servers())) {
             show(relay.url());
             invocation.err().println("Press Ctrl-C to stop.");
             relay.awaitEnd();

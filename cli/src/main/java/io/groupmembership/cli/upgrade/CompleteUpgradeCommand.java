@@ -4,11 +4,11 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.Refusal;
 import io.groupmembership.cli.http.ServerList;
 import io.groupmembership.cli.kubernetes.AdminPort;
-import io.groupmembership.cli.local.LocalChange;
+import io.groupmembership.cli.local.LocalNodesEditor;
 import io.groupmembership.cli.nodes.AdminOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
@@ -100,7 +100,7 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
             Connector connector = machines.connector(invocation);
             return send(connector, ServerList.parse("--admin", String.join(",", admin), connector));
         }
-        try (LocalChange local = LocalChange.begin(machines.directory(invocation))) {
+        try (LocalNodesEditor local = LocalNodesEditor.begin(machines.directory(invocation))) {
             Connector connector = machines.connector(invocation);
             return send(connector, local.admins().stream().map(connector::url).toList());
         }
@@ -109,8 +109,8 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
     private CompletedUpgrade send(Connector connector, List<URI> nodes) {
         Answer answer = new ApiClient(connector, nodes, timeout).send(COMPLETE);
         if (answer.status() == 404) {
-            throw Refusal.olderNode(answer.server(), "this command", ". Or is this not its admin port?");
+            throw ApiErrors.olderNode(answer.server(), "this command", ". Or is this not its admin port?");
         }
-        return Json.read(Refusal.orAnswer(answer).body(), CompletedUpgrade.class);
+        return Json.read(ApiErrors.requireSuccess(answer).body(), CompletedUpgrade.class);
     }
 }

@@ -251,8 +251,8 @@ final class CertsCommandTest {
 
         assertThat(certs("issue", "a").err()).contains("ca.key is missing");
 
-        CertificateSet ended = new CertificateSet(temp.resolve("ended"));
-        ended.make("ca", Duration.ofDays(1), Instant.now().minus(Duration.ofDays(2)));
+        CertificateDirectory ended = new CertificateDirectory(temp.resolve("ended"));
+        ended.create("ca", Duration.ofDays(1), Instant.now().minus(Duration.ofDays(2)));
         GmRun run =
                 GmRun.of("x", "certs", "issue", "a", "--directory", ended.path().toString());
         assertThat(run.err()).contains("--new-ca");

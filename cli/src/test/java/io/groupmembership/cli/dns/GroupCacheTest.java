@@ -16,7 +16,7 @@ class GroupCacheTest {
     private static final Duration STALE = Duration.ofMinutes(5);
 
     private final List<Runnable> hanging = new ArrayList<>();
-    private Lookup atNodes = new Lookup.Found(WEB);
+    private GroupLookup atNodes = new GroupLookup.Found(WEB);
     private boolean nodesHang;
     private int reads;
     private long nowNanos;
@@ -24,7 +24,7 @@ class GroupCacheTest {
     private final GroupCache cache = new GroupCache(
             (_, group) -> {
                 reads++;
-                return group.equals("web") ? atNodes : new Lookup.NoSuchGroup();
+                return group.equals("web") ? atNodes : new GroupLookup.NoSuchGroup();
             },
             Duration.ofMillis(1),
             STALE,
@@ -37,7 +37,7 @@ class GroupCacheTest {
                 }
             });
 
-    private Lookup webAfter(Duration time) {
+    private GroupLookup webAfter(Duration time) {
         nowNanos += time.toNanos();
         return cache.find("default", "web");
     }
@@ -45,9 +45,9 @@ class GroupCacheTest {
     @Test
     void queriesInQuickSuccessionShareARead() {
         webAfter(Duration.ZERO);
-        atNodes = new Lookup.NoSuchGroup();
+        atNodes = new GroupLookup.NoSuchGroup();
 
-        assertThat(webAfter(GroupCache.FRESH.dividedBy(2))).isEqualTo(new Lookup.Found(WEB));
+        assertThat(webAfter(GroupCache.FRESH.dividedBy(2))).isEqualTo(new GroupLookup.Found(WEB));
         assertThat(webAfter(GroupCache.FRESH)).isEqualTo(atNodes);
         assertThat(reads).isEqualTo(2);
     }
@@ -55,11 +55,11 @@ class GroupCacheTest {
     @Test
     void withoutNodesTheMembersAreServedForALimitedTimeButNoLeader() {
         webAfter(Duration.ZERO);
-        atNodes = new Lookup.Unknown();
+        atNodes = new GroupLookup.Unknown();
 
-        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Stale(WEB));
-        assertThat(webAfter(STALE)).isEqualTo(new Lookup.Unknown());
-        atNodes = new Lookup.Found(WEB);
+        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new GroupLookup.Stale(WEB));
+        assertThat(webAfter(STALE)).isEqualTo(new GroupLookup.Unknown());
+        atNodes = new GroupLookup.Found(WEB);
         assertThat(webAfter(GroupCache.FRESH)).isEqualTo(atNodes);
     }
 
@@ -68,7 +68,7 @@ class GroupCacheTest {
         webAfter(Duration.ZERO);
         nodesHang = true;
 
-        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Stale(WEB));
+        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new GroupLookup.Stale(WEB));
         webAfter(GroupCache.FRESH);
         assertThat(hanging).hasSize(1);
     }
@@ -84,6 +84,6 @@ class GroupCacheTest {
 
         nodesHang = false;
 
-        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new Lookup.Found(WEB));
+        assertThat(webAfter(GroupCache.FRESH)).isEqualTo(new GroupLookup.Found(WEB));
     }
 }

@@ -26,21 +26,21 @@ class WatchExecTest {
     private Path directory = Path.of("");
 
     private final AtomicInteger view = new AtomicInteger(1);
-    private final List<String> remarks = new CopyOnWriteArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private FutureTask<Boolean> running = new FutureTask<>(() -> false);
 
-    private ViewHook start(String script, Duration limit) {
+    private ViewHook start(String script, Duration timeout) {
         ViewHook hook = new ViewHook(
                 "cd '" + directory + "'; " + script,
-                limit,
+                timeout,
                 () -> view.toString().getBytes(StandardCharsets.UTF_8),
-                remarks::add);
+                warnings::add);
         running = new FutureTask<>(() -> {
             hook.run();
             return true;
         });
         Thread.ofPlatform().daemon().start(running);
-        hook.changed();
+        hook.onChange();
         return hook;
     }
 
@@ -55,7 +55,7 @@ class WatchExecTest {
         await().atMost(LONG).until(() -> seen().equals("1\n"));
 
         while (view.incrementAndGet() < 100) {
-            hook.changed();
+            hook.onChange();
         }
         Files.createFile(directory.resolve("go"));
         hook.end();
@@ -71,7 +71,7 @@ class WatchExecTest {
         await().atMost(LONG).until(() -> seen().equals("1\n"));
 
         hook.end();
-        assertThat(remarks).first().isEqualTo("the command was killed after 2s; trying again in 1 s");
+        assertThat(warnings).first().isEqualTo("the command was killed after 2s; trying again in 1 s");
     }
 
     @Test

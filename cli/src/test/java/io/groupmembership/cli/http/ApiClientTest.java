@@ -18,17 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ApiClientTest {
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static ApiClient client(Duration limit, String... servers) {
-        return new ApiClient(List.of(servers).stream().map(URI::create).toList(), limit);
+    private static ApiClient client(Duration timeout, String... servers) {
+        return new ApiClient(List.of(servers).stream().map(URI::create).toList(), timeout);
     }
 
     @Test
     void theNextServerIsTriedIfOneCannotServe() {
         try (CannedServer minority = CannedServer.problem(503, "no majority");
                 CannedServer healthy = CannedServer.json(200, "{}")) {
-            Answer answer = client(LIMIT, minority.url(), healthy.url()).send(Request.get("/v1/groups"));
+            Answer answer = client(TIMEOUT, minority.url(), healthy.url()).send(Request.get("/v1/groups"));
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.server()).isEqualTo(URI.create(healthy.url()));
         }
@@ -76,7 +76,7 @@ final class ApiClientTest {
     void aWriteThatIsSentAgainKeepsItsIdempotencyKey() {
         try (CannedServer stopping = CannedServer.problem(503, "shutting down");
                 CannedServer healthy = CannedServer.json(200, "{}")) {
-            client(LIMIT, stopping.url(), healthy.url()).send(Request.write("DELETE", "/v1/x", null));
+            client(TIMEOUT, stopping.url(), healthy.url()).send(Request.write("DELETE", "/v1/x", null));
             assertThat(stopping.seen().getFirst().idempotencyKey())
                     .isNotEmpty()
                     .isEqualTo(healthy.seen().getFirst().idempotencyKey());
@@ -88,7 +88,7 @@ final class ApiClientTest {
         AtomicInteger requests = new AtomicInteger();
         try (CannedServer server = new CannedServer(exchange ->
                 CannedServer.send(exchange, requests.incrementAndGet() < 3 ? 503 : 200, "application/json", "{}"))) {
-            assertThat(client(LIMIT, server.url())
+            assertThat(client(TIMEOUT, server.url())
                             .send(Request.get("/v1/groups"))
                             .status())
                     .isEqualTo(200);
@@ -100,7 +100,7 @@ final class ApiClientTest {
     void aRefusalIsAnAnswerAndNoOtherServerIsAsked() {
         try (CannedServer first = CannedServer.problem(409, "another instance is in");
                 CannedServer second = CannedServer.json(200, "{}")) {
-            assertThat(client(LIMIT, first.url(), second.url())
+            assertThat(client(TIMEOUT, first.url(), second.url())
                             .send(Request.get("/v1/groups"))
                             .status())
                     .isEqualTo(409);
@@ -126,7 +126,7 @@ final class ApiClientTest {
             try (CannedServer proxy = CannedServer.json(200, "{}")) {
                 List<URI> servers = ServerList.parse("--server", proxy.url() + "/gm/", connector);
 
-                new ApiClient(connector, servers, LIMIT).send(Request.get("/v1/groups"));
+                new ApiClient(connector, servers, TIMEOUT).send(Request.get("/v1/groups"));
 
                 assertThat(proxy.seen()).map(CannedServer.Seen::uri).containsExactly("/gm/v1/groups");
             }
@@ -163,12 +163,12 @@ final class ApiClientTest {
                     new InetAddress[] {InetAddress.ofLiteral("127.0.0.2"), InetAddress.ofLiteral("127.0.0.1")});
             URI nodes = URI.create("http://gm_nodes:" + port);
 
-            Answer answer = new ApiClient(connector, List.of(nodes), LIMIT).send(Request.get("/v1/groups"));
+            Answer answer = new ApiClient(connector, List.of(nodes), TIMEOUT).send(Request.get("/v1/groups"));
 
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.server()).isEqualTo(nodes);
             assertThat(hosts).containsExactly("gm_nodes:" + port);
-            connector.socket(nodes, LIMIT, LIMIT).close();
+            connector.socket(nodes, TIMEOUT, TIMEOUT).close();
         }
     }
 }

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class NoServerTest {
     @Test
     void gmUpIsSuggestedOnlyForNodesOnThisMachine() {
-        assertThat(Refusal.noServer(List.of(URI.create("http://127.0.0.1:7701")))
+        assertThat(ApiErrors.noServer(List.of(URI.create("http://127.0.0.1:7701")))
                         .line())
                 .endsWith("gm up");
-        assertThat(Refusal.noServer(List.of(URI.create("http://gm-1.example:7700")))
+        assertThat(ApiErrors.noServer(List.of(URI.create("http://gm-1.example:7700")))
                         .line())
                 .endsWith("that their ports are open");
     }

@@ -11,7 +11,7 @@ import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
-import io.groupmembership.cli.certs.CertificateSet;
+import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -312,7 +312,7 @@ final class TlsConnectionTest {
     void gmCheckAdvisesToRenewOnlyACertificateThatHasExpired() throws Exception {
         CertificateRequest brief =
                 CertificateRequest.node("expired", List.of(), List.of("127.0.0.1"), Duration.ofMinutes(10));
-        new CertificateSet(temp.resolve("own"))
+        new CertificateDirectory(temp.resolve("own"))
                 .issue("expired", brief, false, Instant.now().minus(Duration.ofMinutes(30)));
         try (CannedServer expired = server("expired", ClientCertificates.ASKED, "TLSv1.3");
                 CannedServer valid = server()) {
@@ -359,7 +359,7 @@ final class TlsConnectionTest {
     }
 
     private static boolean answers(Connector connector, CannedServer server) throws IOException {
-        return ApiClient.once(connector, URI.create(server.url()), Request.get("/"), Duration.ofSeconds(4))
+        return ApiClient.sendOnce(connector, URI.create(server.url()), Request.get("/"), Duration.ofSeconds(4))
                 .isPresent();
     }
 }

@@ -44,11 +44,11 @@ final class PortForwardTest {
         return forward(Duration.ofHours(1));
     }
 
-    private PortForward forward(Duration betweenProbes) throws IOException {
+    private PortForward forward(Duration probeInterval) throws IOException {
         Path program = FakeKubectl.write(directory, KUBECTL);
         Map<String, String> environment = Map.of("GM_KUBECTL", program.toString(), "PATH", System.getenv("PATH"));
         return new PortForward(
-                new Kubectl(environment, Optional.empty()), "shop", () -> "pod/demo-0", 7070, betweenProbes);
+                new Kubectl(environment, Optional.empty()), "shop", () -> "pod/demo-0", 7070, probeInterval);
     }
 
     private void loseConnection() {

@@ -44,10 +44,10 @@ final class RecoverCommandTest {
 
     /** What kubectl shows next; the last one stays. */
     private void look(
-            Map<String, String> annotations, int epoch, boolean ready, String why, List<Map<String, Object>> nodes)
+            Map<String, String> annotations, int epoch, boolean ready, String reason, List<Map<String, Object>> nodes)
             throws IOException {
         Map<String, Object> condition =
-                Map.of("type", "Ready", "status", ready ? "True" : "False", "reason", "Any", "message", why);
+                Map.of("type", "Ready", "status", ready ? "True" : "False", "reason", "Any", "message", reason);
         Map<String, Object> metadata =
                 Map.of("namespace", "shop", "name", "demo", "resourceVersion", "17", "annotations", annotations);
         Files.write(
@@ -62,8 +62,8 @@ final class RecoverCommandTest {
     private static Map<String, Object> survivor(String nodeId, int lastLogIndex, String... refusal) {
         Map<String, Object> has = new HashMap<>(
                 Map.of("lastLogTerm", 3, "lastLogIndex", lastLogIndex, "groups", 2, "members", 14, "keys", 5));
-        for (String why : refusal) {
-            has.put("refusal", why);
+        for (String reason : refusal) {
+            has.put("refusal", reason);
         }
         return Map.of("nodeId", nodeId, "role", "candidate", "survivor", has);
     }

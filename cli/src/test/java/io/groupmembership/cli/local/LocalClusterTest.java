@@ -8,6 +8,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.cli.up.NodeSupervisor;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LocalClusterTest {
-    private static final ClusterOptions NONE = ClusterOptions.NONE;
+    private static final SecurityOptions NONE = SecurityOptions.NONE;
     private static final Duration READY = Duration.ofSeconds(30);
 
     @TempDir
@@ -89,13 +90,13 @@ final class LocalClusterTest {
     void aFastClusterIsFastAgainTheNextTime() throws IOException {
         // Given
         ClusterDirectory usual = new ClusterDirectory(data());
-        usual.make(ClusterDirectory.draw("local", LocalPorts.fromBase(7700, 1)), Timing.USUAL);
+        usual.create(ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(7700, 1)), TimingProfile.USUAL);
         ClusterDirectory fast = new ClusterDirectory(directory.resolve("fast"));
-        fast.make(ClusterDirectory.draw("local", LocalPorts.fromBase(7700, 1)), Timing.FAST);
+        fast.create(ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(7700, 1)), TimingProfile.FAST);
 
         // When, Then
-        assertThat(usual.timing()).isEqualTo(Timing.USUAL);
-        assertThat(fast.timing()).isEqualTo(Timing.FAST);
+        assertThat(usual.timing()).isEqualTo(TimingProfile.USUAL);
+        assertThat(fast.timing()).isEqualTo(TimingProfile.FAST);
         assertThat(launch().with(fast.timing().jvmArguments()).command(fast, NONE, founder("node-1"), List.of()))
                 .containsSubsequence("-Dgm.node-timeout=1s", "-Dgm.tick=250ms", "-jar");
 
@@ -177,7 +178,7 @@ final class LocalClusterTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             // Given
             NodePorts ports = new NodePorts(1, taken.getLocalPort(), 3, 4, 5, 6);
-            ClusterFile cluster = ClusterDirectory.draw("local", List.of(ports));
+            ClusterFile cluster = ClusterDirectory.newClusterFile("local", List.of(ports));
 
             // When
             List<LocalPorts.Use> found = PortCheck.taken(cluster.nodes()).stream()
@@ -225,10 +226,10 @@ final class LocalClusterTest {
     void statusSaysWhyANodeHasEndedAndWhatIsWrongWithThePolicy() throws IOException {
         ClusterDirectory made = new ClusterDirectory(data());
         Files.createDirectories(made.path());
-        made.keep(new ClusterOptions(false, true));
-        made.make(ClusterDirectory.draw("local", LocalPorts.free(1)), Timing.USUAL);
+        made.saveOptions(new SecurityOptions(false, true));
+        made.create(ClusterDirectory.newClusterFile("local", LocalPorts.free(1)), TimingProfile.USUAL);
         try (LocalCluster cluster = LocalCluster.open(data(), launch())) {
-            UpFile.of(cluster, false).write(made.upFile());
+            UpPidFile.of(cluster, false).write(made.upFile());
         }
         Files.writeString(made.logFile("node-1"), "gm-node: the log is damaged\n");
         Files.writeString(data().resolve("node-1/policy.mistake"), "rules[0].verbs (line 3) is required");
@@ -304,23 +305,23 @@ final class LocalClusterTest {
     private static NodeSupervisor.Listener recorder(List<String> heard) {
         return new NodeSupervisor.Listener() {
             @Override
-            public void started(String nodeId) {
+            public void onStarted(String nodeId) {
                 heard.add("started " + nodeId);
             }
 
             @Override
-            public void restarting(String nodeId, int exitStatus, Duration pause) {
-                heard.add("restarting " + nodeId + " after " + exitStatus + " in " + pause);
+            public void onRestarting(String nodeId, int exitStatus, Duration backoff) {
+                heard.add("restarting " + nodeId + " after " + exitStatus + " in " + backoff);
             }
 
             @Override
-            public void changed(String what) {
+            public void onNodesChanged(String what) {
                 heard.add("changed: " + what);
             }
 
             @Override
-            public void gaveUp(String nodeId, String lastWord) {
-                heard.add("gave up " + nodeId + ": " + lastWord);
+            public void onGaveUp(String nodeId, String lastMessage) {
+                heard.add("gave up " + nodeId + ": " + lastMessage);
             }
         };
     }

@@ -35,18 +35,18 @@ final class LocalTlsTest {
 
     private final Instant now = Instant.now();
     private ClusterDirectory directory = new ClusterDirectory(Path.of(""));
-    private ClusterFile cluster = ClusterDirectory.draw("local", LocalPorts.fromBase(7700, 1));
+    private ClusterFile cluster = ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(7700, 1));
 
     @BeforeEach
     void aCluster() throws Exception {
         directory = new ClusterDirectory(home.resolve(".gm/local"));
-        directory.make(cluster, Timing.USUAL);
+        directory.create(cluster, TimingProfile.USUAL);
     }
 
     private void withTls() throws Exception {
-        directory.tls().make(now);
-        directory.tls().keepAdministrator(now);
-        directory.tls().keepNode(node(), now);
+        directory.tls().ensureAuthority(now);
+        directory.tls().ensureAdministratorCertificate(now);
+        directory.tls().ensureNodeCertificate(node(), now);
     }
 
     private LocalNode node() {
@@ -54,7 +54,8 @@ final class LocalTlsTest {
     }
 
     private X509Certificate certificate(String name) throws Exception {
-        return Pem.readCertificates(Files.readString(directory.tls().set().certificateFile(name)))
+        return Pem.readCertificates(
+                        Files.readString(directory.tls().certificates().certificateFile(name)))
                 .getFirst();
     }
 
@@ -67,7 +68,7 @@ final class LocalTlsTest {
     private List<String> command() {
         NodeLaunch launch =
                 new NodeLaunch(Path.of("java"), Path.of("node.jar"), Optional.empty(), Optional.empty(), List.of());
-        return launch.command(directory, ClusterOptions.NONE, node(), List.of());
+        return launch.command(directory, SecurityOptions.NONE, node(), List.of());
     }
 
     @Test
@@ -79,7 +80,7 @@ final class LocalTlsTest {
     @Test
     void nodesAreStartedWithTheirCertificatesAndWithThePolicy() throws Exception {
         withTls();
-        directory.givePolicy();
+        directory.ensurePolicy();
 
         assertThat(directory.connector().url(PLACE)).hasScheme("https");
         assertThat(command())
@@ -92,10 +93,10 @@ final class LocalTlsTest {
 
     @Test
     void aPolicyThatSomebodyChangedStays() throws Exception {
-        directory.givePolicy();
+        directory.ensurePolicy();
         Files.writeString(directory.policyFile(), "rules: []\n");
 
-        directory.givePolicy();
+        directory.ensurePolicy();
 
         assertThat(directory.policyFile()).hasContent("rules: []");
     }
@@ -117,13 +118,13 @@ final class LocalTlsTest {
         X509Certificate node = certificate("node-1");
         X509Certificate admin = certificate("admin");
 
-        directory.tls().make(now);
-        directory.tls().keepNode(node(), now.plus(Duration.ofDays(200)));
-        directory.tls().keepAdministrator(now.plus(Duration.ofDays(200)));
+        directory.tls().ensureAuthority(now);
+        directory.tls().ensureNodeCertificate(node(), now.plus(Duration.ofDays(200)));
+        directory.tls().ensureAdministratorCertificate(now.plus(Duration.ofDays(200)));
         assertThat(certificate("node-1")).isEqualTo(node);
         assertThat(certificate("admin")).isEqualTo(admin);
 
-        directory.tls().keepNode(node(), now.plus(Duration.ofDays(300)));
+        directory.tls().ensureNodeCertificate(node(), now.plus(Duration.ofDays(300)));
         assertThat(certificate("node-1").getNotAfter()).isAfter(node.getNotAfter());
         assertThat(certificate("node-1").getIssuerX500Principal()).isEqualTo(node.getIssuerX500Principal());
     }
@@ -134,7 +135,7 @@ final class LocalTlsTest {
         assertThat(found(Map.of()).servers())
                 .allSatisfy(server -> assertThat(server).hasScheme("http"));
 
-        new UpFile(1, 1, true, Map.of(), Map.of(), 0).write(directory.upFile());
+        new UpPidFile(1, 1, true, Map.of(), Map.of(), 0).write(directory.upFile());
         ServerOptions.Target target = found(Map.of());
 
         assertThat(target.servers())
@@ -146,7 +147,7 @@ final class LocalTlsTest {
     @Test
     void explicitServersDoNotInheritTheTlsSettingsOfTheLocalCluster() throws Exception {
         withTls();
-        new UpFile(1, 1, true, Map.of(), Map.of(), 0).write(directory.upFile());
+        new UpPidFile(1, 1, true, Map.of(), Map.of(), 0).write(directory.upFile());
 
         assertThat(found(Map.of("GM_SERVER", "10.0.0.1:7701")).servers().getFirst())
                 .hasScheme("http");
@@ -154,7 +155,7 @@ final class LocalTlsTest {
                                 "GM_SERVER",
                                 "10.0.0.1:7701",
                                 "GM_CA",
-                                directory.tls().set().bundleFile().toString()))
+                                directory.tls().certificates().bundleFile().toString()))
                         .servers()
                         .getFirst())
                 .hasScheme("https");
@@ -164,7 +165,7 @@ final class LocalTlsTest {
     void aPolicyNeedsTlsAndIsNotTakenAwayByAnOption() throws Exception {
         String data = directory.path().toString();
         GmRun plain = GmRun.of("", "up", "--access", "policy", "--data", data);
-        directory.givePolicy();
+        directory.ensurePolicy();
         GmRun open = GmRun.of("", "up", "--access", "open", "--data", data);
 
         assertThat(plain.exitCode()).isEqualTo(ExitCode.USAGE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadinessTest {
     private static Readiness of(String url) {
-        return Readiness.ask(Connector.PLAIN, URI.create(url));
+        return Readiness.probe(Connector.PLAIN, URI.create(url));
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class UpRulesTest {
-    private static final ClusterFile THREE = ClusterDirectory.draw("local", LocalPorts.fromBase(7700, 3));
+    private static final ClusterFile THREE = ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(7700, 3));
 
     @Test
     void aNewClusterIsCreatedIfNoneExists() {
@@ -31,7 +31,7 @@ final class UpRulesTest {
     @Test
     void anExistingClusterKeepsItsSizeAndItsPorts() {
         assertThat(decide(Optional.of(THREE), Optional.of(3), Optional.of(7700)))
-                .isEqualTo(new UpPlan(THREE, Timing.USUAL, false));
+                .isEqualTo(new UpPlan(THREE, TimingProfile.USUAL, false));
         assertThatThrownBy(() -> decide(Optional.of(THREE), Optional.of(5), Optional.empty()))
                 .hasMessageStartingWith("this cluster was made with 3 nodes, not 5: omit --nodes");
         assertThatThrownBy(() -> decide(Optional.of(THREE), Optional.empty(), Optional.of(8700)))
@@ -42,12 +42,14 @@ final class UpRulesTest {
     void aClusterStaysAsFastAsItWasMade() {
         Optional<ClusterFile> made = Optional.of(THREE);
         Optional<Integer> none = Optional.empty();
-        assertThat(UpPlan.decide(Optional.empty(), Timing.USUAL, none, none, true)
+        assertThat(UpPlan.decide(Optional.empty(), TimingProfile.USUAL, none, none, true)
                         .timing())
-                .isEqualTo(Timing.FAST);
-        assertThat(UpPlan.decide(made, Timing.FAST, none, none, false).timing()).isEqualTo(Timing.FAST);
-        assertThat(UpPlan.decide(made, Timing.FAST, none, none, true).timing()).isEqualTo(Timing.FAST);
-        assertThatThrownBy(() -> UpPlan.decide(made, Timing.USUAL, none, none, true))
+                .isEqualTo(TimingProfile.FAST);
+        assertThat(UpPlan.decide(made, TimingProfile.FAST, none, none, false).timing())
+                .isEqualTo(TimingProfile.FAST);
+        assertThat(UpPlan.decide(made, TimingProfile.FAST, none, none, true).timing())
+                .isEqualTo(TimingProfile.FAST);
+        assertThatThrownBy(() -> UpPlan.decide(made, TimingProfile.USUAL, none, none, true))
                 .hasMessageStartingWith("this cluster was made without --fast, and keeps its timing");
     }
 
@@ -67,51 +69,51 @@ final class UpRulesTest {
 
     @Test
     void pausesBetweenRestartsDoubleUpToTenSeconds() {
-        Duration pause = Duration.ZERO;
+        Duration backoff = Duration.ZERO;
         StringBuilder pauses = new StringBuilder();
         for (int i = 0; i < 7; i++) {
-            pause = restart(137, Duration.ofSeconds(1), pause);
-            pauses.append(pause.toMillis()).append(' ');
+            backoff = restart(137, Duration.ofSeconds(1), backoff);
+            pauses.append(backoff.toMillis()).append(' ');
         }
         assertThat(pauses).hasToString("500 1000 2000 4000 8000 10000 10000 ");
-        assertThat(restart(137, Duration.ofSeconds(31), pause)).isEqualTo(Duration.ofMillis(500));
+        assertThat(restart(137, Duration.ofSeconds(31), backoff)).isEqualTo(Duration.ofMillis(500));
     }
 
     @Test
     void aNodeThatCannotStartIsNotStartedAgain() {
-        assertThat(RestartRule.after(3, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
-                .isEqualTo(new RestartRule.GiveUp());
-        assertThat(RestartRule.after(4, "gm-node: why", Duration.ofSeconds(99), Duration.ZERO))
-                .isEqualTo(new RestartRule.GiveUp());
-        assertThat(RestartRule.after(0, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
-                .isInstanceOf(RestartRule.Restart.class);
+        assertThat(RestartDecision.after(3, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
+                .isEqualTo(new RestartDecision.GiveUp());
+        assertThat(RestartDecision.after(4, "gm-node: why", Duration.ofSeconds(99), Duration.ZERO))
+                .isEqualTo(new RestartDecision.GiveUp());
+        assertThat(RestartDecision.after(0, "gm-node: why", Duration.ofSeconds(1), Duration.ZERO))
+                .isInstanceOf(RestartDecision.Restart.class);
     }
 
     @Test
     void aProcessIdThatWasGivenOutAgainIsNotTakenForTheOldProcess() {
-        ProcessMark self = ProcessMark.of(ProcessHandle.current());
+        ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current());
         assertThat(self.find()).isPresent();
-        assertThat(new ProcessMark(self.pid(), self.startedAtMillis() - 60_000).find())
+        assertThat(new ProcessIdentity(self.pid(), self.startedAtMillis() - 60_000).find())
                 .isEmpty();
-        assertThat(new UpFile(self.pid(), 1, true, Map.of(), Map.of(), 0).supervisor())
+        assertThat(new UpPidFile(self.pid(), 1, true, Map.of(), Map.of(), 0).supervisor())
                 .isEmpty();
     }
 
     @Test
     void theRunningProcessesAreReadBackFromTheirFile(@TempDir Path directory) throws IOException {
-        UpFile up = new UpFile(1, 2, true, Map.of("node-1", 3L), Map.of("node-1", 4L), 0);
+        UpPidFile up = new UpPidFile(1, 2, true, Map.of("node-1", 3L), Map.of("node-1", 4L), 0);
         up.write(directory.resolve("up.json"));
-        assertThat(UpFile.read(directory.resolve("up.json"))).contains(up);
+        assertThat(UpPidFile.read(directory.resolve("up.json"))).contains(up);
         Files.writeString(directory.resolve("up.json"), "{ half");
-        assertThat(UpFile.read(directory.resolve("up.json"))).isEmpty();
-        assertThat(UpFile.read(directory.resolve("none.json"))).isEmpty();
+        assertThat(UpPidFile.read(directory.resolve("up.json"))).isEmpty();
+        assertThat(UpPidFile.read(directory.resolve("none.json"))).isEmpty();
     }
 
     @Test
     void aLogThatHasGrownIsSetAside(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("logs/node-1.log");
         NodeLog.prepare(log);
-        Files.write(log, new byte[(int) NodeLog.LARGEST_BYTES + 1]);
+        Files.write(log, new byte[(int) NodeLog.MAX_BYTES + 1]);
         NodeLog.prepare(log);
         assertThat(log).doesNotExist();
         assertThat(directory.resolve("logs/node-1.log.1")).exists();
@@ -135,7 +137,7 @@ final class UpRulesTest {
                 "PATH",
                 "-agentlib:jdwp=x"));
 
-        SharedJavaOptions.dropPorts(environment);
+        InheritedJavaOptions.dropPorts(environment);
 
         assertThat(environment)
                 .containsOnly(
@@ -150,28 +152,28 @@ final class UpRulesTest {
         long from = NodeLog.end(log);
         Files.writeString(
                 log, "Failed\nCaused by: no such file\n\tat X.java:3\n\t... 5 more\n", StandardOpenOption.APPEND);
-        assertThat(NodeLog.lastWord(log, from)).isEqualTo("Caused by: no such file");
-        assertThat(NodeLog.lastWord(log)).isEqualTo("gm-node: node-1 serves");
+        assertThat(NodeLog.lastMessage(log, from)).isEqualTo("Caused by: no such file");
+        assertThat(NodeLog.lastMessage(log)).isEqualTo("gm-node: node-1 serves");
     }
 
     @Test
     void aNodesOwnErrorMessageIsPreferredToTheLastLogLine(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("node.log");
-        assertThat(NodeLog.lastWord(log)).startsWith("no log at");
+        assertThat(NodeLog.lastMessage(log)).startsWith("no log at");
         Files.writeString(log, "one\ngm-node: the port is taken\nstack trace\n\n");
-        assertThat(NodeLog.lastWord(log)).isEqualTo("gm-node: the port is taken");
+        assertThat(NodeLog.lastMessage(log)).isEqualTo("gm-node: the port is taken");
         Files.writeString(log, "one\ntwo\n\n");
-        assertThat(NodeLog.lastWord(log)).isEqualTo("two");
+        assertThat(NodeLog.lastMessage(log)).isEqualTo("two");
     }
 
     private static UpPlan decide(Optional<ClusterFile> existing, Optional<Integer> nodes, Optional<Integer> basePort) {
-        return UpPlan.decide(existing, Timing.USUAL, nodes, basePort, false);
+        return UpPlan.decide(existing, TimingProfile.USUAL, nodes, basePort, false);
     }
 
-    private static Duration restart(int exitStatus, Duration ranFor, Duration lastPause) {
-        return RestartRule.after(exitStatus, "gm-node: why", ranFor, lastPause)
-                        instanceof RestartRule.Restart(Duration pause)
-                ? pause
+    private static Duration restart(int exitStatus, Duration ranFor, Duration lastBackoff) {
+        return RestartDecision.after(exitStatus, "gm-node: why", ranFor, lastBackoff)
+                        instanceof RestartDecision.Restart(Duration backoff)
+                ? backoff
                 : Duration.ZERO;
     }
 }

@@ -31,7 +31,7 @@ class ChangePlanTest {
     private List<RaftState.Peer> oldPeers = List.of();
     private String leader = "1a";
     private Optional<RaftState> candidate = Optional.empty();
-    private Optional<Observation.Here> here = Optional.empty();
+    private Optional<Observation.LocalState> here = Optional.empty();
     private boolean begun;
     private List<String> settling = List.of();
 
@@ -110,7 +110,7 @@ class ChangePlanTest {
 
     /** The node as this machine has it. */
     private void here(Optional<LocalNode> listed, boolean running, Optional<String> volume) {
-        here = Optional.of(new Observation.Here(
+        here = Optional.of(new Observation.LocalState(
                 listed,
                 listed.isEmpty() ? Optional.of(local("node-4", false, 1, LocalNode.State.RUNNING)) : Optional.empty(),
                 running,
@@ -118,10 +118,10 @@ class ChangePlanTest {
                 volume.map(ChangePlanTest::peerId)));
     }
 
-    private static void assertRefused(ChangeStep step, int exitCode, String why) {
+    private static void assertRefused(ChangeStep step, int exitCode, String reason) {
         assertThat(step).isInstanceOfSatisfying(ChangeStep.Refuse.class, refusal -> {
             assertThat(refusal.exitCode()).isEqualTo(exitCode);
-            assertThat(refusal.why()).contains(why);
+            assertThat(refusal.reason()).contains(reason);
         });
     }
 
@@ -139,7 +139,7 @@ class ChangePlanTest {
     @Test
     void aNodeIsStartedThenToldItsClusterThenAdmitted() {
         here(Optional.empty(), false, Optional.empty());
-        assertThat(next(Change.ADD, "node-4", "1a", "2a", "3a")).isInstanceOf(ChangeStep.WriteHere.class);
+        assertThat(next(Change.ADD, "node-4", "1a", "2a", "3a")).isInstanceOf(ChangeStep.SaveLocalNode.class);
 
         begun = true;
         here(Optional.of(local("node-4", false, 1, LocalNode.State.RUNNING)), true, Optional.empty());
@@ -156,7 +156,7 @@ class ChangePlanTest {
     @Test
     void leftoversOfARemovedNodeAreSetAsideBeforeItsNameIsReused() {
         here(Optional.empty(), false, Optional.of("4a"));
-        assertThat(next(Change.ADD, "node-4", "1a", "2a", "3a")).isEqualTo(new ChangeStep.SetAside("node-4"));
+        assertThat(next(Change.ADD, "node-4", "1a", "2a", "3a")).isEqualTo(new ChangeStep.ArchiveDirectory("node-4"));
         here(Optional.of(local("node-4", false, 1, LocalNode.State.LEAVING)), true, Optional.of("4a"));
         assertRefused(next(Change.ADD, "node-4", "1a", "2a", "3a"), ExitCode.CONFLICT, "gm nodes remove node-4");
     }
@@ -202,20 +202,20 @@ class ChangePlanTest {
         here(Optional.of(local("node-3", true, 1, LocalNode.State.RUNNING)), true, Optional.of("3a"));
         assertThat(next(Change.REMOVE, "node-3", "1a", "2a", "3a"))
                 .isInstanceOfSatisfying(
-                        ChangeStep.WriteHere.class,
+                        ChangeStep.SaveLocalNode.class,
                         write -> assertThat(write.node().state()).isEqualTo(LocalNode.State.LEAVING));
         here(Optional.of(local("node-3", true, 1, LocalNode.State.LEAVING)), true, Optional.of("3a"));
         assertConfigures(next(Change.REMOVE, "node-3", "1a", "2a", "3a"), "1a", "2a");
         assertThat(next(Change.REMOVE, "node-3", "1a", "2a"))
                 .isInstanceOfSatisfying(
-                        ChangeStep.WriteHere.class,
+                        ChangeStep.SaveLocalNode.class,
                         write -> assertThat(write.node().runs()).isFalse());
         here(Optional.of(local("node-3", true, 1, LocalNode.State.STOPPED)), true, Optional.of("3a"));
         assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isInstanceOf(ChangeStep.Wait.class);
         here(Optional.of(local("node-3", true, 1, LocalNode.State.STOPPED)), false, Optional.of("3a"));
-        assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isEqualTo(new ChangeStep.SetAside("node-3"));
+        assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isEqualTo(new ChangeStep.ArchiveDirectory("node-3"));
         here(Optional.of(local("node-3", true, 1, LocalNode.State.STOPPED)), false, Optional.empty());
-        assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isEqualTo(new ChangeStep.ForgetHere("node-3"));
+        assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isEqualTo(new ChangeStep.ForgetLocalNode("node-3"));
         here = Optional.empty();
         begun = true;
         assertThat(next(Change.REMOVE, "node-3", "1a", "2a")).isInstanceOf(ChangeStep.Done.class);
@@ -227,11 +227,11 @@ class ChangePlanTest {
         here(Optional.of(local("node-2", true, 1, LocalNode.State.RUNNING)), false, Optional.empty());
         assertThat(next(Change.REPLACE, "node-2", "1a", "2a", "3a"))
                 .isInstanceOfSatisfying(
-                        ChangeStep.WriteHere.class,
+                        ChangeStep.SaveLocalNode.class,
                         write -> assertThat(write.node().runs()).isFalse());
         here(Optional.of(local("node-2", true, 1, LocalNode.State.STOPPED)), false, Optional.empty());
         assertThat(next(Change.REPLACE, "node-2", "1a", "2a", "3a"))
-                .isInstanceOfSatisfying(ChangeStep.WriteHere.class, write -> {
+                .isInstanceOfSatisfying(ChangeStep.SaveLocalNode.class, write -> {
                     assertThat(write.node().runs()).isTrue();
                     assertThat(write.node().founder()).isFalse();
                     assertThat(write.node().life()).isEqualTo(2);

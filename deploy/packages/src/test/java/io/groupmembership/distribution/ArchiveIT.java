@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The archive alone does the main job: three nodes run, a member joins, is seen, and leaves. */
 final class ArchiveIT {
     private static final int PORTS_OF_THREE_NODES = 60;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private static Path directory = Path.of("");
@@ -61,7 +61,7 @@ final class ArchiveIT {
         assertThat(up.output()).contains("to stop it: ", "bin/gm down").doesNotContain("./gm");
         installation().useServers("127.0.0.1:" + (base + 1) + ",127.0.0.1:" + (base + 2));
         Running member = installation().startGm("join", "demo", "--id", "a", "--", "sleep", "60");
-        await().atMost(LIMIT).until(() -> member.outputSoFar().contains("member demo/a "));
+        await().atMost(TIMEOUT).until(() -> member.outputSoFar().contains("member demo/a "));
         assertThat(members(base + 3)).contains("\na ", "1 member");
 
         member.process().destroy();

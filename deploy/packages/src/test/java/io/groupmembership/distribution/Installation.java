@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Installation {
     /** Longer than {@code gm up} waits for its nodes, so that on a busy machine it succeeds or says why not. */
-    private static final long LIMIT_SECONDS = 330;
+    private static final long TIMEOUT_SECONDS = 330;
 
     private static final List<String> PROGRAMS = List.of("bash", "readlink", "sleep");
     private static final String NOBODY = "65534";
@@ -88,7 +88,7 @@ final class Installation {
     }
 
     Ended await(Running running) throws IOException, InterruptedException {
-        if (!running.process().waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+        if (!running.process().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             running.process().destroyForcibly();
             throw new IllegalStateException("it does not end: " + running.outputSoFar() + "\n"
                     + running.process().info());

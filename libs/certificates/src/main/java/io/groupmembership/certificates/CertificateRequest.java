@@ -46,8 +46,8 @@ public record CertificateRequest(
     /** The group of users who may only read the metrics of nodes. */
     public static final String METRICS = "groupmembership.io:metrics";
 
-    private static final int LONGEST_NAME = 64;
-    private static final int LONGEST_DNS_NAME = 253;
+    private static final int MAX_NAME_LENGTH = 64;
+    private static final int MAX_DNS_NAME_LENGTH = 253;
     private static final Pattern DNS_NAME =
             Pattern.compile("(\\*\\.)?[a-z0-9_]([-a-z0-9_]{0,61}[a-z0-9_])?(\\.[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*");
     private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
@@ -133,14 +133,14 @@ public record CertificateRequest(
     }
 
     static void checkName(String field, String name) {
-        if (name.isBlank() || name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException(field + ": must have 1 to " + LONGEST_NAME
+        if (name.isBlank() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(field + ": must have 1 to " + MAX_NAME_LENGTH
                     + " characters and no control characters: " + quoted(name));
         }
     }
 
     private static void checkDnsName(String name) {
-        if (name.length() > LONGEST_DNS_NAME
+        if (name.length() > MAX_DNS_NAME_LENGTH
                 || isIp(name)
                 || !DNS_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("dnsNames: is not a host name: " + quoted(name));
@@ -154,7 +154,7 @@ public record CertificateRequest(
     }
 
     private static String quoted(String text) {
-        String shown = text.length() > LONGEST_DNS_NAME ? text.substring(0, LONGEST_DNS_NAME) + "…" : text;
+        String shown = text.length() > MAX_DNS_NAME_LENGTH ? text.substring(0, MAX_DNS_NAME_LENGTH) + "…" : text;
         return "'" + shown.replaceAll("\\p{Cntrl}", "?") + "'";
     }
 }

@@ -59,7 +59,7 @@ public final class ClientBuilder {
 
     private final Map<String, String> environment;
     private final Map<Setting, String> given = new HashMap<>();
-    private Duration limit = Servers.DEFAULT_LIMIT;
+    private Duration timeout = Servers.DEFAULT_TIMEOUT;
 
     ClientBuilder(Map<String, String> environment) {
         this.environment = environment;
@@ -104,7 +104,7 @@ public final class ClientBuilder {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout must be positive");
         }
-        limit = timeout;
+        this.timeout = timeout;
         return this;
     }
 
@@ -132,14 +132,15 @@ public final class ClientBuilder {
             // a member leads whether or not its application listens, so a pod must find its sidecar
             boolean inPod = environment.containsKey("KUBERNETES_SERVICE_HOST");
             Optional<URI> own = agent.or(() -> inPod ? presumed : Optional.empty());
-            return new MembershipClient(nodes, own, Optional.of(namespace.orElse("default")), limit);
+            return new MembershipClient(nodes, own, Optional.of(namespace.orElse("default")), timeout);
         }
         for (Setting setting : List.of(Setting.CA, Setting.CERTIFICATE, Setting.KEY, Setting.TOKEN_FILE)) {
             if (given.containsKey(setting)) {
                 throw invalid(setting, "requires servers: an agent uses its own credentials");
             }
         }
-        return new MembershipClient(Servers.ofAgent(agent.orElse(SIDECAR)), agent.or(() -> presumed), namespace, limit);
+        return new MembershipClient(
+                Servers.ofAgent(agent.orElse(SIDECAR)), agent.or(() -> presumed), namespace, timeout);
     }
 
     /** The environment describes one cluster. Its credentials must not go to servers that were set here. */

@@ -96,11 +96,11 @@ public final class GroupWatch implements AutoCloseable {
     }
 
     /** Waits for the first view if there is none yet. */
-    public synchronized View awaitView(Duration limit) throws InterruptedException, TimeoutException {
-        long endNanos = System.nanoTime() + limit.toNanos();
-        for (long left = limit.toMillis(); view == null; left = (endNanos - System.nanoTime()) / 1_000_000) {
+    public synchronized View awaitView(Duration timeout) throws InterruptedException, TimeoutException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        for (long left = timeout.toMillis(); view == null; left = (endNanos - System.nanoTime()) / 1_000_000) {
             if (left <= 0) {
-                throw new TimeoutException("no view arrived within " + limit
+                throw new TimeoutException("no view arrived within " + timeout
                         + problem().map(why -> ": " + why).orElse(""));
             }
             wait(left);
@@ -183,24 +183,24 @@ public final class GroupWatch implements AutoCloseable {
         @Override
         public void read(InputStream body) throws IOException {
             if (known.position().isPresent()) {
-                problem.resumed();
+                problem.onResumed();
             }
             EventStream events = new EventStream(body);
             while (!stream.isStopped()) {
-                Optional<Event<Boolean>> event = events.next(this::take);
+                Optional<Event<Boolean>> event = events.next(this::onEvent);
                 if (event.isEmpty()) {
                     return;
                 }
                 known.reached(event.get().id());
                 if (Boolean.TRUE.equals(event.get().data())) {
-                    problem.works();
+                    problem.onWorking();
                     publish(known.view());
                 }
             }
         }
 
         /** Processes an event; returns whether it changed the view. */
-        private boolean take(String type, InputStream data) throws IOException {
+        private boolean onEvent(String type, InputStream data) throws IOException {
             return switch (type) {
                 case "snapshot", "reset" -> known.replace(JSON.readValue(data, View.class));
                 case "view" -> known.change(JSON.readValue(data, ViewChange.class));
@@ -210,7 +210,7 @@ public final class GroupWatch implements AutoCloseable {
 
         @Override
         public void ended(Failure why, boolean wasRead) {
-            problem.ended(why, wasRead && known.position().isPresent());
+            problem.onEnded(why, wasRead && known.position().isPresent());
         }
     }
 

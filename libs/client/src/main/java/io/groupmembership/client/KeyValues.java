@@ -106,15 +106,15 @@ public final class KeyValues {
     }
 
     private static KeyValues of(Servers nodes, String namespace) {
-        return new KeyValues(nodes, nodes.calls(Servers.DEFAULT_LIMIT), Servers.namespacePath(namespace));
+        return new KeyValues(nodes, nodes.calls(Servers.DEFAULT_TIMEOUT), Servers.namespacePath(namespace));
     }
 
     /** The same keys, with another time limit for each request. */
-    public KeyValues withTimeout(Duration limit) {
-        if (limit.isNegative() || limit.isZero()) {
+    public KeyValues withTimeout(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("limit must be positive");
         }
-        return new KeyValues(servers, calls.withLimit(limit), namespacePath, fence);
+        return new KeyValues(servers, calls.withLimit(timeout), namespacePath, fence);
     }
 
     /**

@@ -51,9 +51,9 @@ public final class KeyWatch implements AutoCloseable {
     }
 
     /** Waits until the listener has got all keys that existed when the watch began. */
-    public void awaitKeys(Duration limit) throws InterruptedException, TimeoutException {
-        if (!listed.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new TimeoutException("the keys did not arrive within " + limit
+    public void awaitKeys(Duration timeout) throws InterruptedException, TimeoutException {
+        if (!listed.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException("the keys did not arrive within " + timeout
                     + problem().map(why -> ": " + why).orElse(""));
         }
     }
@@ -86,7 +86,7 @@ public final class KeyWatch implements AutoCloseable {
         @Override
         public void read(InputStream body) throws IOException {
             if (position.isPresent()) {
-                problem.resumed();
+                problem.onResumed();
             }
             EventStream events = new EventStream(body);
             while (!stream.isStopped()) {
@@ -100,7 +100,7 @@ public final class KeyWatch implements AutoCloseable {
                 }
                 if (!event.get().id().isEmpty()) {
                     position = Optional.of(event.get().id());
-                    problem.works();
+                    problem.onWorking();
                 }
             }
         }
@@ -139,7 +139,7 @@ public final class KeyWatch implements AutoCloseable {
 
         @Override
         public void ended(Failure why, boolean wasRead) {
-            problem.ended(why, wasRead && position.isPresent());
+            problem.onEnded(why, wasRead && position.isPresent());
         }
     }
 

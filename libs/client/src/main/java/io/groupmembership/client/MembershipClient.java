@@ -33,7 +33,7 @@ import java.util.Optional;
  * <p>Thread-safe. Share one client: it keeps its connections open. Watches and leases must be closed.
  */
 public final class MembershipClient {
-    private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Servers servers;
     private final Optional<URI> agent;
@@ -42,12 +42,12 @@ public final class MembershipClient {
     private final NodeCalls calls;
 
     /** @param namespace empty for that of the agent, which completes the paths */
-    MembershipClient(Servers servers, Optional<URI> agent, Optional<String> namespace, Duration limit) {
+    MembershipClient(Servers servers, Optional<URI> agent, Optional<String> namespace, Duration timeout) {
         this.servers = servers;
         this.agent = agent;
         this.namespace = namespace;
         this.namespacePath = namespace.map(Servers::namespacePath).orElse("/v1");
-        this.calls = servers.calls(limit);
+        this.calls = servers.calls(timeout);
     }
 
     /** With the settings of the environment: see {@link ClientBuilder}. */
@@ -154,7 +154,7 @@ public final class MembershipClient {
      */
     public void check() throws IOException, InterruptedException {
         boolean asksAgent = servers.isAgent();
-        new NodeCalls(servers.transport(), servers::urls, CHECK_LIMIT, NodeCalls.Retry.NEVER)
+        new NodeCalls(servers.transport(), servers::urls, CHECK_TIMEOUT, NodeCalls.Retry.NEVER)
                 .send(Request.get(asksAgent ? "/readyz" : "/q/health/ready"), answer -> {
                     if (answer.status() == 503) {
                         throw new IOException(answer.server() + (asksAgent ? " is not a member now" : " is not ready"));

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param lastStreamed the index of the node that has last accepted a stream; a new stream begins there
  */
 record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, AtomicInteger lastStreamed) {
-    static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int MAX_ANSWER_BYTES = 1 << 30;
 
@@ -52,8 +52,8 @@ record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, A
                 new AtomicInteger());
     }
 
-    NodeCalls calls(Duration limit) {
-        return new NodeCalls(transport, () -> urls, limit, NodeCalls.Retry.UNTIL_LIMIT);
+    NodeCalls calls(Duration timeout) {
+        return new NodeCalls(transport, () -> urls, timeout, NodeCalls.Retry.UNTIL_LIMIT);
     }
 
     NodeStream stream(String path) {

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
  * that it is silent. A node gets 2 s for them, and twice as long after each miss, in case it is only slow.
  */
 final class StreamOpener implements NodeStream.Opener {
-    private static final Duration FIRST_LIMIT = Duration.ofSeconds(2);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
 
     private final HttpClientTransport transport;
     private final Consumer<URI> served;
-    private final Map<URI, Duration> limits = new HashMap<>();
+    private final Map<URI, Duration> timeouts = new HashMap<>();
 
     /** @param served gets each node that accepts the stream */
     StreamOpener(HttpClientTransport transport, Consumer<URI> served) {
@@ -30,19 +30,19 @@ final class StreamOpener implements NodeStream.Opener {
     }
 
     @Override
-    public Transport.Opened open(URI node, Request request, Duration silenceLimit)
+    public Transport.Opened open(URI node, Request request, Duration silenceTimeout)
             throws IOException, InterruptedException {
-        Duration limit = limits.getOrDefault(node, FIRST_LIMIT);
+        Duration timeout = timeouts.getOrDefault(node, FIRST_TIMEOUT);
         try {
-            Transport.Opened opened = transport.openWithin(limit, node, request, silenceLimit);
+            Transport.Opened opened = transport.openWithin(timeout, node, request, silenceTimeout);
             if (opened.status() == 200) {
-                limits.clear();
+                timeouts.clear();
                 served.accept(node);
             }
             return opened;
         } catch (HttpTimeoutException e) {
-            Duration doubled = limit.multipliedBy(2);
-            limits.put(node, doubled.compareTo(silenceLimit) < 0 ? doubled : silenceLimit);
+            Duration doubled = timeout.multipliedBy(2);
+            timeouts.put(node, doubled.compareTo(silenceTimeout) < 0 ? doubled : silenceTimeout);
             throw e;
         }
     }

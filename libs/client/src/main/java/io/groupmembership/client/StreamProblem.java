@@ -13,7 +13,7 @@ import java.util.Set;
 /** Knows and logs why no server serves a watch. The watch's thread reports; any thread may ask. */
 final class StreamProblem {
     /** Between two warnings about one outage. */
-    private static final Duration QUIET = Duration.ofMinutes(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final System.Logger log;
     private final String name;
@@ -25,7 +25,7 @@ final class StreamProblem {
     /** Whether the next event is invalid, so that resuming is no success yet. */
     private boolean unreadable;
 
-    private long warnedNanos = System.nanoTime() - QUIET.toNanos();
+    private long warnedNanos = System.nanoTime() - WARNING_INTERVAL.toNanos();
     private volatile Optional<String> problem = Optional.empty();
 
     /** @param name what is watched, for messages */
@@ -40,13 +40,13 @@ final class StreamProblem {
     }
 
     /** A server has agreed to continue after the last event. */
-    void resumed() {
+    void onResumed() {
         if (!unreadable) {
-            works();
+            onWorking();
         }
     }
 
-    void works() {
+    void onWorking() {
         failures.clear();
         unreadable = false;
         if (problem.isPresent()) {
@@ -56,7 +56,7 @@ final class StreamProblem {
     }
 
     /** @param wasCurrent whether the connection had brought the watch up to date */
-    void ended(Failure why, boolean wasCurrent) {
+    void onEnded(Failure why, boolean wasCurrent) {
         // a stream that has worked may simply have reached its age
         unreadable |= why.cause() instanceof JacksonException;
         if (wasCurrent && !unreadable) {
@@ -68,7 +68,7 @@ final class StreamProblem {
         }
         String reasons = String.join("; ", failures.values());
         problem = Optional.of(reasons);
-        if (System.nanoTime() - warnedNanos >= QUIET.toNanos()) {
+        if (System.nanoTime() - warnedNanos >= WARNING_INTERVAL.toNanos()) {
             warnedNanos = System.nanoTime();
             log.log(Level.WARNING, "can't follow " + name + ", trying again: " + reasons);
         }

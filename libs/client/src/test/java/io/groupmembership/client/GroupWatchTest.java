@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class GroupWatchTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String FIRST =
             "event: snapshot\nid: 1\ndata: {\"namespace\":\"a\",\"group\":\"g\",\"view\":1,\"members\":[]}\n\n";
     private static final String SECOND =
@@ -48,12 +48,12 @@ class GroupWatchTest {
                 throw new AssertionError("expected by the test");
             });
             watch.onChange(view -> views.add(view.view()));
-            await().atMost(LIMIT).untilTrue(hasSentHeaders);
+            await().atMost(TIMEOUT).untilTrue(hasSentHeaders);
 
             for (String event : List.of(FIRST, SECOND)) {
                 int before = views.size();
                 ScriptedServer.write(node.requests().getFirst(), event);
-                await().atMost(LIMIT).until(() -> views.size() > before);
+                await().atMost(TIMEOUT).until(() -> views.size() > before);
             }
 
             assertThat(views).containsExactly(1L, 2L);
@@ -71,10 +71,10 @@ class GroupWatchTest {
                     }
                     return Optional.of("secret");
                 })) {
-            await().atMost(LIMIT).until(() -> watch.problem().orElse("").contains("the vault is sealed"));
+            await().atMost(TIMEOUT).until(() -> watch.problem().orElse("").contains("the vault is sealed"));
             works.set(true);
 
-            assertThat(watch.awaitView(LIMIT).view()).isEqualTo(1);
+            assertThat(watch.awaitView(TIMEOUT).view()).isEqualTo(1);
             assertThat(watch.problem()).isEmpty();
         }
     }
@@ -84,11 +84,11 @@ class GroupWatchTest {
         try (ScriptedServer one = ScriptedServer.of(streaming(FIRST));
                 ScriptedServer two = ScriptedServer.of(streaming(SECOND));
                 GroupWatch watch = watch(one.url(), two.url())) {
-            watch.awaitView(LIMIT);
+            watch.awaitView(TIMEOUT);
 
             one.requests().getFirst().close();
 
-            await().atMost(LIMIT).until(() -> watch.view().orElseThrow().view() == 2);
+            await().atMost(TIMEOUT).until(() -> watch.view().orElseThrow().view() == 2);
             assertThat(two.header("Last-Event-ID")).containsExactly("1");
         }
     }
@@ -102,11 +102,11 @@ class GroupWatchTest {
                     .build();
 
             try (GroupWatch first = client.watch("g")) {
-                first.awaitView(LIMIT);
+                first.awaitView(TIMEOUT);
             }
             int asked = silent.requests().size();
             try (GroupWatch second = client.watch("g")) {
-                second.awaitView(LIMIT);
+                second.awaitView(TIMEOUT);
             }
 
             assertThat(silent.requests()).hasSize(asked);
@@ -119,7 +119,7 @@ class GroupWatchTest {
                 SilencingRelay slow = SilencingRelay.to(node.url().getPort())) {
             slow.delayAnswers(Duration.ofMillis(2_200));
             try (GroupWatch watch = watch(URI.create("http://127.0.0.1:" + slow.port()))) {
-                assertThat(watch.awaitView(LIMIT).view()).isEqualTo(1);
+                assertThat(watch.awaitView(TIMEOUT).view()).isEqualTo(1);
             }
         }
     }
@@ -128,7 +128,7 @@ class GroupWatchTest {
     void aWaitThatFailsNamesTheCause() throws Exception {
         try (ScriptedServer node = ScriptedServer.of(problem(403, "forbidden", "shop may not watch groups"));
                 GroupWatch watch = watch(node.url())) {
-            await().atMost(LIMIT).until(() -> watch.problem().isPresent());
+            await().atMost(TIMEOUT).until(() -> watch.problem().isPresent());
 
             assertThatThrownBy(() -> watch.awaitView(Duration.ZERO))
                     .hasMessageContaining("status 403: shop may not watch groups");
@@ -143,7 +143,7 @@ class GroupWatchTest {
                                         : FIRST + "event: view\ndata: ?\n\n")
                         .handle(exchange));
                 GroupWatch watch = watch(node.url())) {
-            await().atMost(LIMIT).until(() -> node.requests().size() > 2);
+            await().atMost(TIMEOUT).until(() -> node.requests().size() > 2);
 
             assertThat(watch.problem()).isPresent();
         }
@@ -153,11 +153,11 @@ class GroupWatchTest {
     void closingEndsTheConnectionOfASilentStream() throws Exception {
         try (ScriptedServer node = ScriptedServer.of(streaming(FIRST))) {
             try (GroupWatch watch = watch(node.url())) {
-                watch.awaitView(LIMIT);
+                watch.awaitView(TIMEOUT);
             }
 
             // a write inside a line wakes no reader of events
-            await().atMost(LIMIT)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> ScriptedServer.write(node.requests().getFirst(), ":"))
                             .isInstanceOf(IOException.class));

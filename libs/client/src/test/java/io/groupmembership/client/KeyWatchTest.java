@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Streams that break. {@code LibrariesIT} watches keys at real nodes. */
 @Tag("slow")
 class KeyWatchTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String RESET = "event: reset\nid:\ndata: {}\n\n";
     private static final String SYNCED = "event: synced\nid: 7\ndata: {}\n\n";
 
@@ -54,7 +54,7 @@ class KeyWatchTest {
                 ScriptedServer two = ScriptedServer.of(ending(RESET + unchanged));
                 ScriptedServer three = ScriptedServer.of(streaming(RESET + unchanged + put("c", 3, "4") + SYNCED));
                 KeyWatch _ = watch(one, two, three)) {
-            await().atMost(LIMIT).until(() -> heard.contains("b=deleted"));
+            await().atMost(TIMEOUT).until(() -> heard.contains("b=deleted"));
 
             assertThat(heard).containsExactly("a=1", "b=2", "c=3", "c=4", "b=deleted");
             assertThat(two.header("Last-Event-ID")).containsExactly("7");
@@ -67,7 +67,7 @@ class KeyWatchTest {
         try (ScriptedServer node =
                         ScriptedServer.of(ScriptedServer.problem(403, "forbidden", "shop may not read keys"));
                 KeyWatch watch = watch(node)) {
-            await().atMost(LIMIT).until(() -> watch.problem().isPresent());
+            await().atMost(TIMEOUT).until(() -> watch.problem().isPresent());
 
             assertThatThrownBy(() -> watch.awaitKeys(Duration.ZERO)).hasMessageContaining("shop may not read keys");
         }

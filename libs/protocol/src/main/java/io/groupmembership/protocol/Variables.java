@@ -27,7 +27,7 @@ public final class Variables {
             FORWARD_HOOKS FORWARD_PORT FORWARD_PROBES LAUNCHERS TRIAL TRIAL_FILE""");
 
     /** Those of gm, of the build and its tests, and those that an agent gives its command. A process may inherit them. */
-    private static final List<String> OTHERS = names("""
+    private static final List<String> OTHER_KNOWN_NAMES = names("""
             AGENT APPLICATION_IMAGE COMMAND_MARK DEBIAN_MIRROR DEBUG DNS_OPTIONS FENCING_TOKEN HELM HOME INCARNATION
             GIVEN_JAVA_TOOL_OPTIONS GIVEN_JDK_JAVA_OPTIONS GIVEN_LC_ALL GIVEN_LD_LIBRARY_PATH GIVEN_SHELLOPTS GIVEN__JAVA_OPTIONS
             JAVA17_HOME JAVA_HOME JDK_DIRS JDK_URL KEEPER KUBECTL KUBERNETES KUBERNETES_IMAGE KUBE_NAME KUBE_REPLICAS MAVEN
@@ -35,8 +35,8 @@ public final class Variables {
             DUAL_STACK KUBERNETES_VERSION KUBE_ROUTER LICENSE MAINTAINER REGISTRY REPOSITORY""");
 
     private static final String OF_A_SERVICE = "_SERVICE_HOST";
-    private static final int MOST_WARNINGS = 20;
-    private static final int LONGEST_NAME = 64;
+    private static final int MAX_WARNINGS = 20;
+    private static final int MAX_NAME_LENGTH = 64;
 
     private Variables() {}
 
@@ -60,12 +60,12 @@ public final class Variables {
             if (name.startsWith(PREFIX)
                     && !OF_NODES.contains(name)
                     && !OF_AGENTS.contains(name)
-                    && !OTHERS.contains(name)
+                    && !OTHER_KNOWN_NAMES.contains(name)
                     && !isOfAService(name, set)
-                    && warnings.size() < MOST_WARNINGS) {
-                String shown =
-                        name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("[^!-~]", "?");
-                String nearest = Collections.min(own, Comparator.comparingInt(known -> edits(shown, known)));
+                    && warnings.size() < MAX_WARNINGS) {
+                String shown = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH))
+                        .replaceAll("[^!-~]", "?");
+                String nearest = Collections.min(own, Comparator.comparingInt(known -> editDistance(shown, known)));
                 warnings.add("the variable " + shown + " is unknown, and has no effect; the nearest known one is "
                         + nearest);
             }
@@ -87,7 +87,7 @@ public final class Variables {
     }
 
     /** How many characters must be inserted, deleted or replaced to turn one text into the other. */
-    private static int edits(String one, String other) {
+    private static int editDistance(String one, String other) {
         int[] above = IntStream.rangeClosed(0, other.length()).toArray();
         for (int i = 1; i <= one.length(); i++) {
             int[] row = new int[above.length];

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(name = "cli", description = "Run every command once with simulated answers.")
 final class TrainCliCommand implements Callable<Integer> {
     /** Long, because the machine may be busy. */
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final String REHEARSAL = """
             groups
@@ -69,11 +69,11 @@ final class TrainCliCommand implements Callable<Integer> {
             try (Writer commandLines = rehearsal.outputWriter()) {
                 commandLines.write(REHEARSAL);
             }
-            if (!rehearsal.waitFor(LIMIT)) {
+            if (!rehearsal.waitFor(TIMEOUT)) {
                 rehearsal.descendants().forEach(ProcessHandle::destroyForcibly);
                 rehearsal.destroyForcibly();
                 throw new CliFailure(
-                        ExitCode.ERROR, "the rehearsal of gm did not end within " + LIMIT.toMinutes() + " minutes");
+                        ExitCode.ERROR, "the rehearsal of gm did not end within " + TIMEOUT.toMinutes() + " minutes");
             }
             int status = rehearsal.exitValue();
             if (status != ExitCode.OK) {

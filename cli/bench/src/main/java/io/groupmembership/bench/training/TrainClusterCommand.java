@@ -48,10 +48,10 @@ final class TrainClusterCommand implements Callable<Integer> {
         }
         Path work = Files.createTempDirectory("gm-train");
         try {
-            Optional<Program> node = program("node", nodeFiles, work);
-            Optional<Program> agent = program("agent", agentFiles, work);
-            Optional<Program> operator = program("operator", operatorFiles, work);
-            NodeLaunch launch = node.map(Program::asNode).orElseGet(() -> NodeLaunch.ofHome(invocation.home()));
+            Optional<AotProgram> node = program("node", nodeFiles, work);
+            Optional<AotProgram> agent = program("agent", agentFiles, work);
+            Optional<AotProgram> operator = program("operator", operatorFiles, work);
+            NodeLaunch launch = node.map(AotProgram::asNode).orElseGet(() -> NodeLaunch.ofHome(invocation.home()));
             try (TrainingRun run = new TrainingRun(work, launch, pods, invocation.out())) {
                 run.record(node, agent, operator);
             }
@@ -63,20 +63,20 @@ final class TrainClusterCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static Optional<Program> program(String name, List<Path> files, Path work) {
+    private static Optional<AotProgram> program(String name, List<Path> files, Path work) {
         return files.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Program(name, files.get(0), files.get(1), files.get(2), files.get(3), work));
+                : Optional.of(new AotProgram(name, files.get(0), files.get(1), files.get(2), files.get(3), work));
     }
 
     /** Creates them at the same time, because each takes only one core. */
-    private static void createCaches(List<Program> programs) throws IOException, InterruptedException {
-        List<Program.Running> started = new ArrayList<>();
+    private static void createCaches(List<AotProgram> programs) throws IOException, InterruptedException {
+        List<AotProgram.Running> started = new ArrayList<>();
         try {
-            for (Program program : programs) {
+            for (AotProgram program : programs) {
                 started.add(program.createCache());
             }
-            for (Program.Running running : started) {
+            for (AotProgram.Running running : started) {
                 int status = running.awaitEnd();
                 if (status != ExitCode.OK) {
                     throw new CliFailure(
@@ -85,9 +85,9 @@ final class TrainClusterCommand implements Callable<Integer> {
                 }
             }
         } finally {
-            started.forEach(Program.Running::close);
+            started.forEach(AotProgram.Running::close);
         }
-        for (Program program : programs) {
+        for (AotProgram program : programs) {
             if (!Files.exists(program.cache())) {
                 throw new CliFailure(ExitCode.ERROR, "the cache " + program.cache() + " was not created");
             }

@@ -30,7 +30,7 @@ import java.util.UUID;
 final class TrainingRequests {
     static final String NAMESPACE = "default";
     static final String GROUP = "training";
-    static final Duration LIMIT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
     private static final int ROUNDS = 3;
@@ -76,8 +76,8 @@ final class TrainingRequests {
     /** Asks every node, because only the leader accepts the request. */
     void moveLeadership(String leader) {
         Request request = Request.write("POST", "/v1/raft/leader", Json.write(new LeaderRequest(leader)));
-        for (String asked : cluster.nodeIds()) {
-            ApiClient.once(administrator, cluster.adminUrl(asked), request, LIMIT)
+        for (String target : cluster.nodeIds()) {
+            ApiClient.sendOnce(administrator, cluster.adminUrl(target), request, TIMEOUT)
                     .ifPresent(answer -> out.println("POST " + request.path() + " " + answer.status()));
         }
     }
@@ -103,7 +103,7 @@ final class TrainingRequests {
     }
 
     private HttpURLConnection watch(URI server, Request request) throws IOException {
-        HttpURLConnection connection = ApiClient.open(administrator, server, request, LIMIT, Program.STEP_LIMIT);
+        HttpURLConnection connection = ApiClient.open(administrator, server, request, TIMEOUT, AotProgram.STEP_TIMEOUT);
         out.println("GET " + request.path() + " " + connection.getResponseCode());
         return connection;
     }
@@ -116,7 +116,7 @@ final class TrainingRequests {
 
     private void send(URI server, Request request) {
         try {
-            Answer answer = new ApiClient(administrator, List.of(server), LIMIT).send(request);
+            Answer answer = new ApiClient(administrator, List.of(server), TIMEOUT).send(request);
             out.println(request.method() + " " + request.path() + " " + answer.status());
         } catch (CliFailure e) {
             out.println(request.method() + " " + request.path() + " " + e.line());

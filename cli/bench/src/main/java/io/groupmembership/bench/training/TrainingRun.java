@@ -1,6 +1,6 @@
 package io.groupmembership.bench.training;
 
-import static io.groupmembership.bench.training.Program.STEP_LIMIT;
+import static io.groupmembership.bench.training.AotProgram.STEP_TIMEOUT;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
@@ -43,14 +43,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrainingRun implements AutoCloseable {
     private static final int NODES = 3;
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Path work;
     private final boolean pods;
     private final PrintStream out;
     private final LocalCluster cluster;
     private final String recorded;
-    private final List<Program.Running> started = new ArrayList<>();
+    private final List<AotProgram.Running> started = new ArrayList<>();
     private @Nullable StubKubernetes kubernetes;
 
     // the ports of a fourth node, which does not run
@@ -76,7 +76,7 @@ final class TrainingRun implements AutoCloseable {
         recorded = cluster.nodeIds().getFirst();
     }
 
-    void record(Optional<Program> node, Optional<Program> agent, Optional<Program> operator)
+    void record(Optional<AotProgram> node, Optional<AotProgram> agent, Optional<AotProgram> operator)
             throws IOException, InterruptedException, TlsException {
         if (pods) {
             cluster.useTls();
@@ -94,7 +94,7 @@ final class TrainingRun implements AutoCloseable {
         if (operator.isPresent()) {
             runOperator(operator.get(), requests);
         }
-        cluster.awaitReady(STEP_LIMIT);
+        cluster.awaitReady(STEP_TIMEOUT);
         requests.moveLeadership(recorded);
         requests.toNode(1);
         if (agent.isPresent()) {
@@ -108,11 +108,11 @@ final class TrainingRun implements AutoCloseable {
                 requests.toNode(5);
             }
         }
-        for (Program.Running program : started) {
+        for (AotProgram.Running program : started) {
             program.awaitEnd();
         }
         if (node.isPresent()) {
-            cluster.stop(recorded, STEP_LIMIT);
+            cluster.stop(recorded, STEP_TIMEOUT);
         }
     }
 
@@ -137,9 +137,10 @@ final class TrainingRun implements AutoCloseable {
         }
     }
 
-    private void runOperator(Program program, TrainingRequests requests)
+    private void runOperator(AotProgram program, TrainingRequests requests)
             throws IOException, InterruptedException, TlsException {
-        TlsFiles certificate = TlsFiles.in(cluster.directory().tls().set().directory(recorded));
+        TlsFiles certificate =
+                TlsFiles.in(cluster.directory().tls().certificates().directory(recorded));
         kubernetes = new StubKubernetes(certificate);
         Map<String, String> settings = new HashMap<>();
         settings.put("GM_ROLE", "controller");
@@ -153,14 +154,14 @@ final class TrainingRun implements AutoCloseable {
         settings.put("QUARKUS_HTTP_PORT", Integer.toString(operatorWebhook));
         settings.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         settings.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(operatorProbes));
-        Program.Running operator = program.record(settings, List.of());
+        AotProgram.Running operator = program.record(settings, List.of());
         started.add(operator);
         URI probes = URI.create("http://127.0.0.1:" + operatorProbes);
         awaitReady(operator, probes, "/q/health/ready");
         requests.toOperator(probes, URI.create("http://127.0.0.1:" + operatorWebhook));
     }
 
-    private void runAgent(Program program, TrainingRequests requests) throws IOException, InterruptedException {
+    private void runAgent(AotProgram program, TrainingRequests requests) throws IOException, InterruptedException {
         URI node = cluster.url(recorded);
         Map<String, String> settings = new HashMap<>();
         // a name, as in a pod, so that the agent looks it up
@@ -172,7 +173,9 @@ final class TrainingRun implements AutoCloseable {
         settings.put("GM_HEARTBEAT_ADDRESS", agentProbes);
         settings.put("GM_PROBE_LISTEN", agentProbes);
         if (pods) {
-            settings.put("GM_CA", cluster.directory().tls().set().bundleFile().toString());
+            settings.put(
+                    "GM_CA",
+                    cluster.directory().tls().certificates().bundleFile().toString());
             settings.put("GM_TOKEN_FILE", work.resolve("token").toString());
             settings.put("GM_ADDRESS", unanswered);
             settings.put("GM_POD_UID", "uid");
@@ -181,19 +184,19 @@ final class TrainingRun implements AutoCloseable {
         }
         // a checkout without a C compiler has no launcher yet. The agent ends its command when it is stopped
         boolean withCommand = !pods && Files.isExecutable(program.jar().resolveSibling("gm-launcher"));
-        Program.Running agent = program.record(settings, withCommand ? List.of("--", "sleep", "600") : List.of());
+        AotProgram.Running agent = program.record(settings, withCommand ? List.of("--", "sleep", "600") : List.of());
         started.add(agent);
         URI api = URI.create("http://" + agentApi);
         awaitReady(agent, api, "/readyz");
         requests.toAgent(api, URI.create("http://" + agentProbes));
     }
 
-    private static void awaitReady(Program.Running program, URI server, String path) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + STEP_LIMIT.toNanos();
-        while (ApiClient.once(Connector.PLAIN, server, Request.get(path), TrainingRequests.LIMIT)
+    private static void awaitReady(AotProgram.Running program, URI server, String path) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + STEP_TIMEOUT.toNanos();
+        while (ApiClient.sendOnce(Connector.PLAIN, server, Request.get(path), TrainingRequests.TIMEOUT)
                 .filter(answer -> answer.status() == 200)
                 .isEmpty()) {
-            if (program.process().waitFor(POLL) || System.nanoTime() - deadlineNanos > 0) {
+            if (program.process().waitFor(POLL_INTERVAL) || System.nanoTime() - deadlineNanos > 0) {
                 throw new CliFailure(ExitCode.ERROR, "the " + program.name() + " did not become ready");
             }
         }
@@ -202,7 +205,7 @@ final class TrainingRun implements AutoCloseable {
     /** Kills what still runs. */
     @Override
     public void close() {
-        started.forEach(Program.Running::close);
+        started.forEach(AotProgram.Running::close);
         cluster.close();
         if (kubernetes != null) {
             kubernetes.close();

@@ -26,8 +26,8 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Sends requests with the JDK's {@link HttpClient}, which has the CAs to trust and the client certificate. */
 public final class HttpClientTransport implements Transport {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
-    private static final int DEEPEST_CAUSE = 10;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_CAUSE_DEPTH = 10;
 
     private final HttpClient http;
     private final Supplier<Optional<String>> token;
@@ -45,14 +45,14 @@ public final class HttpClientTransport implements Transport {
 
     /** The settings that every client for nodes needs. */
     public static HttpClient.Builder clientBuilder() {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
     }
 
     @Override
-    public Answer send(URI server, Request request, Duration limit) throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + limit.toNanos();
-        TimedBody timed = new TimedBody(() -> endNanos - System.nanoTime());
-        Opened opened = exchange(server, request, limit, timed, new CompletableFuture<>());
+    public Answer send(URI server, Request request, Duration timeout) throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        TimeoutBodyStream timed = new TimeoutBodyStream(() -> endNanos - System.nanoTime());
+        Opened opened = exchange(server, request, timeout, timed, new CompletableFuture<>());
         try (InputStream body = opened.body()) {
             byte[] bytes = body.readNBytes(maxBytes);
             if (body.read() >= 0) {
@@ -68,23 +68,29 @@ public final class HttpClientTransport implements Transport {
     }
 
     @Override
-    public Opened open(URI server, Request request, Duration silenceLimit) throws IOException, InterruptedException {
-        return open(server, request, silenceLimit, new CompletableFuture<>());
+    public Opened open(URI server, Request request, Duration silenceTimeout) throws IOException, InterruptedException {
+        return open(server, request, silenceTimeout, new CompletableFuture<>());
     }
 
     /** @param abandoned ends the connection when it completes, whether or not the headers have arrived */
-    public Opened open(URI server, Request request, Duration silenceLimit, CompletionStage<?> abandoned)
+    public Opened open(URI server, Request request, Duration silenceTimeout, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
-        return exchange(server, request, silenceLimit, new TimedBody(silenceLimit::toNanos), abandoned);
+        return exchange(server, request, silenceTimeout, new TimeoutBodyStream(silenceTimeout::toNanos), abandoned);
     }
 
     /** Like {@link #open(URI, Request, Duration)}, with a limit of their own for the headers. */
-    public Opened openWithin(Duration headerLimit, URI server, Request request, Duration silenceLimit)
+    public Opened openWithin(Duration headerTimeout, URI server, Request request, Duration silenceTimeout)
             throws IOException, InterruptedException {
-        return exchange(server, request, headerLimit, new TimedBody(silenceLimit::toNanos), new CompletableFuture<>());
+        return exchange(
+                server,
+                request,
+                headerTimeout,
+                new TimeoutBodyStream(silenceTimeout::toNanos),
+                new CompletableFuture<>());
     }
 
-    private Opened exchange(URI server, Request request, Duration limit, TimedBody body, CompletionStage<?> abandoned)
+    private Opened exchange(
+            URI server, Request request, Duration timeout, TimeoutBodyStream body, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<InputStream>> asked = http.sendAsync(built(server, request), head -> body);
         Runnable abandon = () -> {
@@ -93,13 +99,13 @@ public final class HttpClientTransport implements Transport {
         };
         var unused = abandoned.thenRun(abandon);
         try {
-            HttpResponse<InputStream> response = asked.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            HttpResponse<InputStream> response = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return new Opened(response.statusCode(), response.headers().map(), body);
         } catch (ExecutionException e) {
             throw explained(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
         } catch (TimeoutException e) {
             abandon.run();
-            throw new HttpTimeoutException("no answer within " + limit.toMillis() + " ms");
+            throw new HttpTimeoutException("no answer within " + timeout.toMillis() + " ms");
         } catch (CancellationException e) {
             throw new IOException("abandoned before it answered", e);
         } catch (InterruptedException e) {
@@ -147,7 +153,7 @@ public final class HttpClientTransport implements Transport {
 
     private static String withoutTls(IOException e) {
         Throwable cause = e;
-        for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
+        for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
             if (cause instanceof UnresolvedAddressException) {
                 return "unknown host";
             }

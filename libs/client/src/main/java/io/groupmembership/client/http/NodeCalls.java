@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * its response was lost. Thread-safe.
  */
 public final class NodeCalls {
-    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
-    private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final int DEEPEST_CAUSE = 10;
+    private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
+    private static final int MAX_CAUSE_DEPTH = 10;
 
     /** When to ask all nodes again. */
     public enum Retry {
@@ -52,27 +52,27 @@ public final class NodeCalls {
 
     private final Transport transport;
     private final Supplier<List<URI>> nodes;
-    private final Duration limit;
+    private final Duration timeout;
     private final Retry retry;
     private final AtomicReference<@Nullable URI> preferred;
 
     /**
      * @param nodes base URLs, asked before each round
-     * @param limit for one call, with all its attempts
+     * @param timeout for one call, with all its attempts
      */
-    public NodeCalls(Transport transport, Supplier<List<URI>> nodes, Duration limit, Retry retry) {
-        this(transport, nodes, limit, retry, new AtomicReference<>());
+    public NodeCalls(Transport transport, Supplier<List<URI>> nodes, Duration timeout, Retry retry) {
+        this(transport, nodes, timeout, retry, new AtomicReference<>());
     }
 
     private NodeCalls(
             Transport transport,
             Supplier<List<URI>> nodes,
-            Duration limit,
+            Duration timeout,
             Retry retry,
             AtomicReference<@Nullable URI> preferred) {
         this.transport = transport;
         this.nodes = nodes;
-        this.limit = limit;
+        this.timeout = timeout;
         this.retry = retry;
         this.preferred = preferred;
     }
@@ -93,7 +93,7 @@ public final class NodeCalls {
 
     /** The same, but the reader decides which responses are final. */
     public <T> T send(Request request, Reader<T> reader) throws NotServedException, InterruptedException {
-        long endNanos = System.nanoTime() + limit.toNanos();
+        long endNanos = System.nanoTime() + timeout.toNanos();
         List<Failure> failures = new ArrayList<>();
         boolean mayHaveWritten = false;
         for (int rounds = 1; ; rounds++) {
@@ -120,9 +120,9 @@ public final class NodeCalls {
                     break;
                 }
             }
-            long pauseNanos = pause(failures).toNanos()
-                    + RetryPause.after(rounds, PAUSE, LONGEST_PAUSE).toNanos();
-            if (!repeats(failures) || System.nanoTime() + pauseNanos - endNanos >= 0) {
+            long pauseNanos = backoff(failures).toNanos()
+                    + RetryBackoff.after(rounds, MIN_BACKOFF, MAX_BACKOFF).toNanos();
+            if (!shouldRetry(failures) || System.nanoTime() + pauseNanos - endNanos >= 0) {
                 throw new NotServedException(List.copyOf(failures), mayHaveWritten);
             }
             TimeUnit.NANOSECONDS.sleep(pauseNanos);
@@ -135,7 +135,7 @@ public final class NodeCalls {
                 : failure instanceof Failure.Broken;
     }
 
-    private boolean repeats(List<Failure> failures) {
+    private boolean shouldRetry(List<Failure> failures) {
         return switch (retry) {
             case NEVER -> false;
             case WHILE_BUSY -> failures.stream().anyMatch(Failure.Refused.class::isInstance);
@@ -145,24 +145,24 @@ public final class NodeCalls {
 
     private static boolean isUntrusted(Failure failure) {
         return Stream.<Throwable>iterate(failure.cause(), cause -> cause != null, Throwable::getCause)
-                .limit(DEEPEST_CAUSE)
+                .limit(MAX_CAUSE_DEPTH)
                 .anyMatch(CertificateException.class::isInstance);
     }
 
     static Duration share(long leftNanos, int nodesLeft) {
         Duration share = Duration.ofNanos(Math.max(0, leftNanos) / nodesLeft);
-        return share.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : share;
+        return share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : share;
     }
 
     /** What the last response asks for, within limits. */
-    private static Duration pause(List<Failure> failures) {
-        Duration pause = Duration.ZERO;
+    private static Duration backoff(List<Failure> failures) {
+        Duration backoff = Duration.ZERO;
         for (Failure failure : failures) {
             if (failure instanceof Failure.Refused refused) {
                 String seconds = refused.answer().header("Retry-After").orElse("");
-                pause = seconds.matches("[1-9]\\d*") ? LONGEST_PAUSE : Duration.ZERO;
+                backoff = seconds.matches("[1-9]\\d*") ? MAX_BACKOFF : Duration.ZERO;
             }
         }
-        return pause;
+        return backoff;
     }
 }

@@ -20,16 +20,16 @@ public final class NodeStream {
     public static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
 
     /** A stream that ends sooner counts as a failure, so that a faulty node is not asked without a pause. */
-    private static final Duration SHORTEST_STREAM = Duration.ofSeconds(1);
+    private static final Duration MIN_STREAM_DURATION = Duration.ofSeconds(1);
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(4);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(4);
     private static final int MAX_REFUSAL_BYTES = 64 * 1024;
 
     /** Opens a connection, like {@link Transport#open}. */
     @FunctionalInterface
     public interface Opener {
-        Transport.Opened open(URI node, Request request, Duration silenceLimit)
+        Transport.Opened open(URI node, Request request, Duration silenceTimeout)
                 throws IOException, InterruptedException;
     }
 
@@ -62,7 +62,7 @@ public final class NodeStream {
         default Duration pause(int failures, int nodes) {
             return failures == 0 || failures % nodes != 0
                     ? Duration.ZERO
-                    : RetryPause.after(failures / nodes, FIRST_PAUSE, LONGEST_PAUSE);
+                    : RetryBackoff.after(failures / nodes, MIN_BACKOFF, MAX_BACKOFF);
         }
     }
 
@@ -139,7 +139,7 @@ public final class NodeStream {
             reader.ended(why, wasRead);
         }
         return wasRead
-                && System.nanoTime() - openedNanos >= SHORTEST_STREAM.toNanos()
+                && System.nanoTime() - openedNanos >= MIN_STREAM_DURATION.toNanos()
                 && reader.position().isPresent();
     }
 

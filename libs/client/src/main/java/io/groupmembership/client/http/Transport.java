@@ -14,15 +14,15 @@ public interface Transport {
      *
      * @throws NotSentException if the server can't have received the request
      */
-    Answer send(URI server, Request request, Duration limit) throws IOException, InterruptedException;
+    Answer send(URI server, Request request, Duration timeout) throws IOException, InterruptedException;
 
     /**
      * Waits only for the headers.
      *
-     * @param silenceLimit for the headers, and then for each read of the body
+     * @param silenceTimeout for the headers, and then for each read of the body
      * @throws NotSentException if the server can't have received the request
      */
-    Opened open(URI server, Request request, Duration silenceLimit) throws IOException, InterruptedException;
+    Opened open(URI server, Request request, Duration silenceTimeout) throws IOException, InterruptedException;
 
     /** @param body closing it ends the connection */
     record Opened(int status, Map<String, List<String>> headers, InputStream body) {}

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NodeCallsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Request READ = Request.get("/v1/groups");
     private static final Transport HTTP =
             new HttpClientTransport(HttpClientTransport.clientBuilder().build(), Optional::empty, 1_000);
 
     private static NodeCalls calls(NodeCalls.Retry retry, URI... nodes) {
-        return new NodeCalls(HTTP, () -> List.of(nodes), LIMIT, retry);
+        return new NodeCalls(HTTP, () -> List.of(nodes), TIMEOUT, retry);
     }
 
     @Test
@@ -38,7 +38,7 @@ class NodeCallsTest {
             NodeCalls calls = calls(NodeCalls.Retry.NEVER, minority.url(), healthy.url());
 
             calls.send(READ);
-            calls.withLimit(LIMIT).send(READ);
+            calls.withLimit(TIMEOUT).send(READ);
 
             assertThat(minority.requests()).hasSize(1);
             assertThat(healthy.requests()).hasSize(2);

@@ -32,7 +32,7 @@ interface AgentReader {
     }
 
     static AgentReader of(URI agent, boolean takesShards) {
-        return FakeAgent.connect(agent, takesShards).orElseGet(() -> new AgentCalls(agent));
+        return FakeAgent.connect(agent, takesShards).orElseGet(() -> new HttpAgentReader(agent));
     }
 
     /**

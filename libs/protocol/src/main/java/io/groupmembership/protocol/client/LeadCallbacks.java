@@ -60,11 +60,11 @@ final class LeadCallbacks {
         return announced == token;
     }
 
-    void taskBegins() {
+    void onTaskStart() {
         tasks.incrementAndGet();
     }
 
-    void taskEnds() {
+    void onTaskEnd() {
         if (tasks.decrementAndGet() == 0 && (closed || !receipt.isEmpty())) {
             news.release();
         }
@@ -80,12 +80,12 @@ final class LeadCallbacks {
     }
 
     /** Call this once {@code leading} is 0 for good. Waits for the last callback and task, but no longer than the limit. */
-    void close(Duration limit) {
+    void close(Duration timeout) {
         closed = true;
         news.release();
         try {
             if (!thread.equals(Thread.currentThread())) {
-                TimeUnit.NANOSECONDS.timedJoin(thread, limit.toNanos());
+                TimeUnit.NANOSECONDS.timedJoin(thread, timeout.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -98,7 +98,7 @@ final class LeadCallbacks {
                 if (announced != 0 || tasks.get() == 0) {
                     agent.handled(announced);
                 }
-                awaitNews();
+                awaitChange();
             }
         }
         if (!failed) {
@@ -145,7 +145,7 @@ final class LeadCallbacks {
     }
 
     /** A leader checks often, because a wait does not count the time during which the machine is suspended. */
-    private void awaitNews() {
+    private void awaitChange() {
         try {
             var unused = news.tryAcquire(announced == 0 ? IDLE_MILLIS : LeaseClock.LOOK_MILLIS, TimeUnit.MILLISECONDS);
             news.drainPermits();

@@ -19,7 +19,7 @@ final class LeaderWork implements Lease.Listener {
     private volatile @Nullable Thread worker;
 
     /** The count outlasts a term, so the lead moves less and less often if the work fails everywhere. */
-    private Failures failures = Failures.NONE;
+    private FailureStreak failures = FailureStreak.NONE;
 
     LeaderWork(Lease lease, Lease.Work work) {
         this.lease = lease;
@@ -30,7 +30,7 @@ final class LeaderWork implements Lease.Listener {
     public void gained(long token) {
         lost = new CountDownLatch(1);
         stopFailed = false;
-        stopped = CompletableFuture.runAsync(() -> repeat(token), task -> {
+        stopped = CompletableFuture.runAsync(() -> runWithRetries(token), task -> {
             Thread thread = new Thread(task, "leader's work");
             thread.setDaemon(true);
             worker = thread;
@@ -51,7 +51,7 @@ final class LeaderWork implements Lease.Listener {
         return Thread.currentThread().equals(worker);
     }
 
-    private void repeat(long token) {
+    private void runWithRetries(long token) {
         while (lost.getCount() > 0) {
             Term term = new Term(token, () -> lease.leadership().equals(Optional.of(token)), lost);
             if (term.isValid()) {
@@ -59,7 +59,7 @@ final class LeaderWork implements Lease.Listener {
             }
             try {
                 var unusedFlag = Thread.interrupted();
-                var unused = lost.await(failures.pause().toNanos(), TimeUnit.NANOSECONDS);
+                var unused = lost.await(failures.backoff().toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 // only the end of the term ends the work
             }
@@ -70,7 +70,7 @@ final class LeaderWork implements Lease.Listener {
         stopFailed = false;
         try {
             work.run(term);
-            failures = Failures.NONE;
+            failures = FailureStreak.NONE;
         } catch (Exception | Error e) {
             LOG.log(Level.ERROR, "the work with token " + term.token() + " has failed", e);
             stopFailed = !term.isValid();
@@ -78,7 +78,7 @@ final class LeaderWork implements Lease.Listener {
                 return;
             }
             failures = failures.plusOne(System.nanoTime());
-            if (failures.callForMove()) {
+            if (failures.shouldMove()) {
                 lease.resignAsFailing(term.token());
             }
         }

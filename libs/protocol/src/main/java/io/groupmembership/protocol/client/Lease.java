@@ -42,9 +42,9 @@ public final class Lease implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
 
     /** Between two requests to an agent that is older, or has ended its stream. */
-    private static final Duration REFRESH = Duration.ofMillis(500);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * Is told when this process gains and loses the lead. The calls alternate, on one thread that belongs to the lease.
@@ -96,7 +96,7 @@ public final class Lease implements AutoCloseable {
     private final Optional<String> job;
     private final Optional<LeaderWork> work;
     private final LeaseClock clock = BootClock.system();
-    private final Thread refreshing;
+    private final Thread refreshThread;
     private final Optional<LeadCallbacks> callbacks;
     private volatile State term = State.NONE;
     /** The term in which this process drained its member. Answers from before that may still be on their way. */
@@ -117,8 +117,8 @@ public final class Lease implements AutoCloseable {
         this.agent = AgentReader.of(agent, false);
         this.job = job;
         this.work = work.map(one -> new LeaderWork(this, one));
-        this.refreshing = new Thread(this::refreshAgainAndAgain, "lease refresh");
-        refreshing.setDaemon(true);
+        this.refreshThread = new Thread(this::refreshLoop, "lease refresh");
+        refreshThread.setDaemon(true);
         this.callbacks =
                 listener.or(() -> this.work).map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
     }
@@ -153,7 +153,7 @@ public final class Lease implements AutoCloseable {
 
     private Lease start() {
         callbacks.ifPresent(LeadCallbacks::start);
-        refreshing.start();
+        refreshThread.start();
         return this;
     }
 
@@ -190,7 +190,7 @@ public final class Lease implements AutoCloseable {
         LeadCallbacks handover = callbacks.orElseThrow(
                 () -> new IllegalStateException("runIfLeader needs a lease with a listener: use Lease.Listener.NONE"));
         // counted before the check, so that a handover sees the task or the task sees the handover
-        handover.taskBegins();
+        handover.onTaskStart();
         try {
             Optional<Long> token = leadership();
             if (token.isPresent()) {
@@ -198,7 +198,7 @@ public final class Lease implements AutoCloseable {
             }
             return token.isPresent();
         } finally {
-            handover.taskEnds();
+            handover.onTaskEnd();
         }
     }
 
@@ -263,10 +263,10 @@ public final class Lease implements AutoCloseable {
                 || (callbacks.filter(LeadCallbacks::isRunning).isPresent() && closeEndsNanos - clock.nanos() > 0);
     }
 
-    private void refreshAgainAndAgain() {
+    private void refreshLoop() {
         while (follows()) {
             try {
-                agent.follow(job, callbacks.isPresent(), this::take);
+                agent.follow(job, callbacks.isPresent(), this::onAnswer);
             } catch (IOException e) {
                 // if the agent does not answer, the lease is neither extended nor ended
                 Level level = e instanceof AgentReader.UnsupportedException ? Level.ERROR : Level.WARNING;
@@ -276,7 +276,7 @@ public final class Lease implements AutoCloseable {
                 }
             }
             try {
-                Thread.sleep(REFRESH.toMillis());
+                Thread.sleep(REFRESH_INTERVAL.toMillis());
             } catch (InterruptedException e) {
                 return;
             }
@@ -284,7 +284,7 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Returns whether more answers are wanted. */
-    private boolean take(State next) {
+    private boolean onAnswer(State next) {
         logged = Level.OFF;
         synchronized (this) {
             hasLed |= next.leads() && !closed;
@@ -310,7 +310,7 @@ public final class Lease implements AutoCloseable {
             if (closed) {
                 return;
             }
-            limit = CLOSE_LIMIT.plusNanos(Math.max(term.graceNanos(), term.endsNanos() - clock.nanos()));
+            limit = CLOSE_TIMEOUT.plusNanos(Math.max(term.graceNanos(), term.endsNanos() - clock.nanos()));
             closeEndsNanos = clock.nanos() + limit.toNanos();
             closed = true;
             term = State.NONE;
@@ -319,7 +319,7 @@ public final class Lease implements AutoCloseable {
         boolean waits = work.filter(LeaderWork::runsOnThisThread).isEmpty();
         callbacks.ifPresentOrElse(one -> one.close(waits ? limit : Duration.ZERO), agent::close);
         if (!follows()) {
-            refreshing.interrupt();
+            refreshThread.interrupt();
         }
     }
 }

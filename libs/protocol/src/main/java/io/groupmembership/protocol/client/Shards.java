@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Shards implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Shards.class.getName());
-    private static final Duration RETRY = Duration.ofMillis(500);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Is told when this process gains and loses a shard. All calls are on one thread that belongs to this class. */
     public interface Handler {
@@ -54,14 +54,14 @@ public final class Shards implements AutoCloseable {
     }
 
     /** A shard whose start has failed. */
-    private record Retry(long token, Failures failures) {}
+    private record Retry(long token, FailureStreak failures) {}
 
     private final AgentReader agent;
     private final int maxShards;
     private final Handler handler;
     private final LeaseClock clock = BootClock.system();
-    private final Thread asking = daemon("shards refresh", this::ask);
-    private final Thread calling = daemon("shards handler", this::call);
+    private final Thread requestThread = daemon("shards refresh", this::requestLoop);
+    private final Thread handlerThread = daemon("shards handler", this::call);
 
     /** The tokens between {@code start} and {@code stop}, by shard. */
     private final Map<Integer, Long> started = new ConcurrentHashMap<>();
@@ -93,8 +93,8 @@ public final class Shards implements AutoCloseable {
             throw new IllegalArgumentException("maxShards must be 1 to " + Limits.SHARDS + ", not " + maxShards);
         }
         Shards shards = new Shards(agent, maxShards, handler);
-        shards.asking.start();
-        shards.calling.start();
+        shards.requestThread.start();
+        shards.handlerThread.start();
         return shards;
     }
 
@@ -141,11 +141,11 @@ public final class Shards implements AutoCloseable {
         return thread;
     }
 
-    private void ask() throws InterruptedException {
+    private void requestLoop() throws InterruptedException {
         OptionalLong after = OptionalLong.empty();
         boolean failing = false;
         // it goes on asking while close() waits, so that the shards are held until they have stopped
-        while (!closed || (calling.isAlive() && closeEndsNanos - clock.nanos() > 0)) {
+        while (!closed || (handlerThread.isAlive() && closeEndsNanos - clock.nanos() > 0)) {
             try {
                 after = OptionalLong.of(request(after).version());
                 failing = false;
@@ -154,14 +154,14 @@ public final class Shards implements AutoCloseable {
                         failing || closed ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "can't ask for shards: " + e);
                 failing = true;
-                Thread.sleep(RETRY.toMillis());
+                Thread.sleep(RETRY_DELAY.toMillis());
             }
         }
     }
 
     private ShardsAnswer request(OptionalLong after) throws IOException {
         List<Integer> failing = retries.entrySet().stream()
-                .filter(one -> one.getValue().failures().persist())
+                .filter(one -> one.getValue().failures().isPersistent())
                 .map(Map.Entry::getKey)
                 .limit(ShardFailure.MAX)
                 .toList();
@@ -203,7 +203,7 @@ public final class Shards implements AutoCloseable {
         for (Integer shard : new TreeSet<>(started.keySet())) {
             if (!Objects.equals(wanted.get(shard), started.get(shard))) {
                 started.remove(shard);
-                stopped &= tell(() -> handler.stop(shard), "stop", shard);
+                stopped &= invokeHandler(() -> handler.stop(shard), "stop", shard);
             }
         }
         return stopped;
@@ -233,25 +233,26 @@ public final class Shards implements AutoCloseable {
     /** A shard whose start has failed counts as started until its stop has succeeded. */
     private void start(int shard, long token) {
         Retry retry = retries.get(shard);
-        Failures failures = retry == null ? Failures.NONE : retry.failures();
+        FailureStreak failures = retry == null ? FailureStreak.NONE : retry.failures();
         if (retry == null
                 ? started.containsKey(shard)
-                : System.nanoTime() - failures.lastNanos() < failures.pause().toNanos()) {
+                : System.nanoTime() - failures.lastNanos() < failures.backoff().toNanos()) {
             return;
         }
-        if (started.putIfAbsent(shard, token) == null && tell(() -> handler.start(shard, token), "start", shard)) {
+        if (started.putIfAbsent(shard, token) == null
+                && invokeHandler(() -> handler.start(shard, token), "start", shard)) {
             retries.remove(shard);
             return;
         }
         started.remove(shard);
-        if (!tell(() -> handler.stop(shard), "stop", shard)) {
+        if (!invokeHandler(() -> handler.stop(shard), "stop", shard)) {
             started.put(shard, token);
         }
         retries.put(shard, new Retry(token, failures.plusOne(System.nanoTime())));
     }
 
     /** Nothing may end this thread: the other one would go on asking for shards that nobody starts or stops. */
-    private static boolean tell(Runnable callback, String name, int shard) {
+    private static boolean invokeHandler(Runnable callback, String name, int shard) {
         try {
             callback.run();
             return true;
@@ -270,7 +271,7 @@ public final class Shards implements AutoCloseable {
                     this,
                     started.isEmpty() && retries.isEmpty()
                             ? Long.MAX_VALUE
-                            : Math.min(answer.endsNanos() - clock.nanos(), RETRY.toNanos()));
+                            : Math.min(answer.endsNanos() - clock.nanos(), RETRY_DELAY.toNanos()));
             if (!retries.isEmpty()) {
                 return;
             }
@@ -284,13 +285,14 @@ public final class Shards implements AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
-            closeEndsNanos = Math.max(clock.nanos() + latest.graceNanos(), latest.endsNanos()) + CLOSE_LIMIT.toNanos();
+            closeEndsNanos =
+                    Math.max(clock.nanos() + latest.graceNanos(), latest.endsNanos()) + CLOSE_TIMEOUT.toNanos();
             closed = true;
             notifyAll();
         }
         try {
-            if (!Thread.currentThread().equals(calling)) {
-                TimeUnit.NANOSECONDS.timedJoin(calling, closeEndsNanos - clock.nanos());
+            if (!Thread.currentThread().equals(handlerThread)) {
+                TimeUnit.NANOSECONDS.timedJoin(handlerThread, closeEndsNanos - clock.nanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,12 +15,13 @@ final class NativeBootTime implements LeaseClock {
     /** An array that C code can use as {@code struct timespec}, which is two numbers of 64 bits. */
     private static final class Timespec {
         final long[] fields = new long[2];
-        final Object segment = Foreign.addressOf(fields);
+        final Object segment = ForeignFunctions.addressOf(fields);
     }
 
     /** Linked at the first use. These are constants, so that a call is inlined. */
     private static final class Linked {
-        static final MethodHandle CLOCK_GETTIME = Foreign.function("clock_gettime", true, "JAVA_INT", "ADDRESS");
+        static final MethodHandle CLOCK_GETTIME =
+                ForeignFunctions.function("clock_gettime", true, "JAVA_INT", "ADDRESS");
         static final ThreadLocal<Timespec> TIMESPEC = ThreadLocal.withInitial(Timespec::new);
     }
 
@@ -30,13 +31,13 @@ final class NativeBootTime implements LeaseClock {
     private static final class LinkedSleep {
         private static final int TIMER_ABSTIME = 1;
         static final MethodHandle CLOCK_NANOSLEEP =
-                Foreign.function("clock_nanosleep", false, "JAVA_INT", "JAVA_INT", "ADDRESS", "ADDRESS");
-        static final Object NULL = Foreign.nullAddress();
+                ForeignFunctions.function("clock_nanosleep", false, "JAVA_INT", "JAVA_INT", "ADDRESS", "ADDRESS");
+        static final Object NULL = ForeignFunctions.nullAddress();
     }
 
     /** Empty on other systems, before Java 23, and without native access, because the runtime would warn or refuse. */
     static Optional<LeaseClock> open() {
-        if (!System.getProperty("os.name").equals("Linux") || !Foreign.isUsable()) {
+        if (!System.getProperty("os.name").equals("Linux") || !ForeignFunctions.isUsable()) {
             return Optional.empty();
         }
         try {
@@ -77,7 +78,8 @@ final class NativeBootTime implements LeaseClock {
     /** False if the system lacks or forbids this call, so that the caller sleeps in another way instead of spinning. */
     private static boolean slept(long endNanos) {
         try {
-            Foreign.Copy end = Foreign.Copy.of(endNanos / NANOS_OF_SECOND, endNanos % NANOS_OF_SECOND);
+            ForeignFunctions.Copy end =
+                    ForeignFunctions.Copy.of(endNanos / NANOS_OF_SECOND, endNanos % NANOS_OF_SECOND);
             try {
                 int result = (int) LinkedSleep.CLOCK_NANOSLEEP.invokeExact(
                         CLOCK_BOOTTIME, LinkedSleep.TIMER_ABSTIME, end.address(), LinkedSleep.NULL);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * its data on several lines. An event ends with a blank line; an interrupted event is dropped.
  */
 public final class EventStream {
-    private static final int LONGEST_NAME = 64;
-    private static final int LONGEST_VALUE = 512;
+    private static final int MAX_NAME_LENGTH = 64;
+    private static final int MAX_VALUE_LENGTH = 512;
 
     /** Reads the data of one event. Unread data is skipped. */
     @FunctionalInterface
@@ -110,14 +110,14 @@ public final class EventStream {
                 }
                 return field.toString();
             }
-            append(field, b, LONGEST_NAME);
+            append(field, b, MAX_NAME_LENGTH);
         }
     }
 
     private String value() throws IOException {
         StringBuilder value = new StringBuilder();
         while (!endOfLine(required(peek()))) {
-            append(value, buffer[next++], LONGEST_VALUE);
+            append(value, buffer[next++], MAX_VALUE_LENGTH);
         }
         consumeEndOfLine();
         return value.toString();

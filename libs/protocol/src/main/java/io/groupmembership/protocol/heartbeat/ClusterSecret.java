@@ -16,7 +16,7 @@ import java.util.UUID;
  */
 public final class ClusterSecret {
     /** A shorter secret would be easier to guess than a key. */
-    static final int LEAST_BYTES = 32;
+    static final int MIN_BYTES = 32;
 
     private static final String PURPOSE = "groupmembership heartbeat 2\n";
     private static final int MAX_KEY_ID = 0xFFFF;

@@ -66,8 +66,8 @@ public final class ClusterSecrets {
             // the cause's message contains a character of the secret
             secret = new byte[0];
         }
-        if (secret.length < ClusterSecret.LEAST_BYTES) {
-            throw wrong(number, "the secret must be at least " + ClusterSecret.LEAST_BYTES + " bytes in Base64");
+        if (secret.length < ClusterSecret.MIN_BYTES) {
+            throw wrong(number, "the secret must be at least " + ClusterSecret.MIN_BYTES + " bytes in Base64");
         }
         return secret;
     }

@@ -35,8 +35,8 @@ import java.nio.ByteBuffer;
 public final class Datagram {
     public static final int BYTES = 80;
 
-    static final int SEAL_OFFSET = 64;
-    static final int SEAL_BYTES = BYTES - SEAL_OFFSET;
+    static final int HMAC_OFFSET = 64;
+    static final int HMAC_BYTES = BYTES - HMAC_OFFSET;
 
     private static final short MAGIC = 0x474D;
     private static final byte VERSION = 2;

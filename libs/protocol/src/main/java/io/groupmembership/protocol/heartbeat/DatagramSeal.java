@@ -11,17 +11,17 @@ public final class DatagramSeal {
 
     public void seal(Datagram datagram, HeartbeatKey key) {
         byte[] bytes = datagram.bytes();
-        hmac.sign(key.bytes(), bytes, Datagram.SEAL_OFFSET, signature);
-        System.arraycopy(signature, 0, bytes, Datagram.SEAL_OFFSET, Datagram.SEAL_BYTES);
+        hmac.sign(key.bytes(), bytes, Datagram.HMAC_OFFSET, signature);
+        System.arraycopy(signature, 0, bytes, Datagram.HMAC_OFFSET, Datagram.HMAC_BYTES);
     }
 
     /** Takes the same time, no matter where a wrong seal differs. */
     public boolean isAuthentic(Datagram datagram, HeartbeatKey key) {
         byte[] bytes = datagram.bytes();
-        hmac.sign(key.bytes(), bytes, Datagram.SEAL_OFFSET, signature);
+        hmac.sign(key.bytes(), bytes, Datagram.HMAC_OFFSET, signature);
         int difference = 0;
-        for (int i = 0; i < Datagram.SEAL_BYTES; i++) {
-            difference |= signature[i] ^ bytes[Datagram.SEAL_OFFSET + i];
+        for (int i = 0; i < Datagram.HMAC_BYTES; i++) {
+            difference |= signature[i] ^ bytes[Datagram.HMAC_OFFSET + i];
         }
         return difference == 0;
     }

@@ -30,7 +30,7 @@ public class Ownership {
     /** A request must be answered within this time. */
     public static final long LONGEST_WAIT_NANOS = 5_000_000_000L;
 
-    private static final long PATIENCE_NANOS = LONGEST_WAIT_NANOS + 1_000_000_000L;
+    private static final long READER_TIMEOUT_NANOS = LONGEST_WAIT_NANOS + 1_000_000_000L;
     private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
     private static final String NOBODY = "";
 
@@ -226,7 +226,7 @@ public class Ownership {
     }
 
     private long silenceLeftNanos(long nowNanos) {
-        return Math.max(holdEndNanos(promisedNanos) - nowNanos, askedNanos + PATIENCE_NANOS - nowNanos);
+        return Math.max(holdEndNanos(promisedNanos) - nowNanos, askedNanos + READER_TIMEOUT_NANOS - nowNanos);
     }
 
     private void dropReader(long nowNanos) {

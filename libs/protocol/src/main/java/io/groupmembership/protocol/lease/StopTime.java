@@ -17,7 +17,7 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
     /** With the nodes' default settings: a node timeout, a tick, an election and a commit. */
     private static final long TAKEOVER_NANOS = 3_800_000_000L;
 
-    private static final long MOST_SPARE_NANOS = 10_000_000_000L;
+    private static final long MAX_SPARE_NANOS = 10_000_000_000L;
 
     /** How the requested time fits the group's policy. */
     public enum Fit {
@@ -49,7 +49,7 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
      * node's death does not need.
      */
     public StopTime withWideMargin() {
-        return withWideMargin(MOST_SPARE_NANOS);
+        return withWideMargin(MAX_SPARE_NANOS);
     }
 
     /** The same, but it grows by this much at most. */

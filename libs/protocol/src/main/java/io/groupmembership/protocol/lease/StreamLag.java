@@ -38,7 +38,7 @@ public class StreamLag {
     private long behindSinceNanos;
     private long leaseEndsNanos;
     private long progressNanos;
-    private long patienceNanos = SECOND_NANOS;
+    private long lagTimeoutNanos = SECOND_NANOS;
     private int moves;
 
     /** Present once the stream has brought the state of a member without a lease. */
@@ -66,7 +66,7 @@ public class StreamLag {
         heardPosition = Math.max(heardPosition, position);
         bareView = Math.max(bareView, position == 0 ? view : 0);
         if (intervalNanos > 0) {
-            patienceNanos = Math.min(intervalNanos, SECOND_NANOS);
+            lagTimeoutNanos = Math.min(intervalNanos, SECOND_NANOS);
         }
     }
 
@@ -131,7 +131,7 @@ public class StreamLag {
             untilRested = restEndsNanos.getAsLong() - nowNanos;
         }
         // a new connection needs a handshake, however short the interval is
-        long timeoutNanos = expectsEvent ? SECOND_NANOS : patienceNanos;
+        long timeoutNanos = expectsEvent ? SECOND_NANOS : lagTimeoutNanos;
         return Math.max(untilRested, Math.max(untilSign, progressNanos - nowNanos) + (timeoutNanos << moves));
     }
 }

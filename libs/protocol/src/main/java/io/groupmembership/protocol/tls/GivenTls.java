@@ -16,8 +16,8 @@ import javax.net.ssl.X509TrustManager;
 public final class GivenTls {
     private final Given given = new Given();
 
-    private static final class Given implements Material {
-        private volatile LatestMaterial latest = new LatestMaterial(material(0, List.of(), Optional.empty()));
+    private static final class Given implements TlsMaterialSource {
+        private volatile MaterialVersions latest = new MaterialVersions(material(0, List.of(), Optional.empty()));
         private List<X509Certificate> trusted = List.of();
 
         synchronized void use(List<X509Certificate> authorities, TlsMaterial.Identity identity) {
@@ -38,7 +38,7 @@ public final class GivenTls {
         }
 
         @Override
-        public TlsMaterial now() {
+        public TlsMaterial current() {
             return latest.current();
         }
 
@@ -77,6 +77,7 @@ public final class GivenTls {
      */
     public SSLContext toServersOf(Set<String> peerGroups) {
         return ReloadingTls.context(
-                new CurrentCertificate(given), new CurrentAuthorities(given, peerGroups, CurrentAuthorities.Place.ANY));
+                new ReloadingKeyManager(given),
+                new ReloadingTrustManager(given, peerGroups, ReloadingTrustManager.HostnameCheck.ANY));
     }
 }

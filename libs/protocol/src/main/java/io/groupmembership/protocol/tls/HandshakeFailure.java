@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
 
 /** Explains why a TLS handshake failed, and which file or address to check. */
 public final class HandshakeFailure {
-    private static final int DEEPEST_CAUSE = 10;
+    private static final int MAX_CAUSE_DEPTH = 10;
 
     private HandshakeFailure() {}
 
@@ -25,7 +25,7 @@ public final class HandshakeFailure {
     public static Optional<String> words(Throwable failure, Optional<Path> authorities) {
         boolean tls = false;
         Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
+        for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
             Optional<String> words = ofCause(cause, authorities);
             if (words.isPresent()) {
                 return words;

@@ -28,12 +28,12 @@ public final class ReloadingTls {
     /** Resumed sessions skip the check of certificates, so their lifetime is short, in case a CA is dropped. */
     private static final int SESSION_SECONDS = 60;
 
-    private final LiveMaterial live;
+    private final FileMaterialSource live;
     private final X509ExtendedKeyManager keyManager;
 
-    private ReloadingTls(LiveMaterial live) {
+    private ReloadingTls(FileMaterialSource live) {
         this.live = live;
-        this.keyManager = new CurrentCertificate(live);
+        this.keyManager = new ReloadingKeyManager(live);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class ReloadingTls {
     }
 
     static ReloadingTls of(TlsFiles files, Consumer<TlsException> onFailure, LongSupplier nanos) throws TlsException {
-        return new ReloadingTls(new LiveMaterial(files, onFailure, nanos));
+        return new ReloadingTls(new FileMaterialSource(files, onFailure, nanos));
     }
 
     /** For clients and servers; trusts every certificate signed by the CAs. */
@@ -105,19 +105,19 @@ public final class ReloadingTls {
      * @param peerGroups as in {@link #sslContext(Set)}
      */
     public X509ExtendedTrustManager trustManager(Set<String> peerGroups) {
-        return new CurrentAuthorities(live, peerGroups, CurrentAuthorities.Place.NAMED);
+        return new ReloadingTrustManager(live, peerGroups, ReloadingTrustManager.HostnameCheck.NAMED);
     }
 
     /** The expiry of this side's current certificate; empty if it has none. Checks the files. */
     public Optional<Instant> expiry() {
-        return live.now()
+        return live.current()
                 .identity()
                 .map(identity -> identity.certificate().getNotAfter().toInstant());
     }
 
     /** The time from which this side's current certificate is valid; empty if it has none. Checks the files. */
     public Optional<Instant> start() {
-        return live.now()
+        return live.current()
                 .identity()
                 .map(identity -> identity.certificate().getNotBefore().toInstant());
     }

@@ -55,8 +55,8 @@ class DatagramFuzzTest {
         byte[] sealed = bytes.clone();
         Datagram again = received(sealed);
         seal.seal(again, KEY);
-        assertThat(Arrays.copyOf(sent(again), Datagram.SEAL_OFFSET))
-                .isEqualTo(Arrays.copyOf(bytes, Datagram.SEAL_OFFSET));
+        assertThat(Arrays.copyOf(sent(again), Datagram.HMAC_OFFSET))
+                .isEqualTo(Arrays.copyOf(bytes, Datagram.HMAC_OFFSET));
         assertThat(seal.isAuthentic(again, KEY)).isTrue();
         assertThat(seal.isAuthentic(again, OTHER_KEY)).isFalse();
     }

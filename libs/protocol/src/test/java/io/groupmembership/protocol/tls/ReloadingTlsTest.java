@@ -136,24 +136,24 @@ class ReloadingTlsTest {
         // when the second CA is appended, then
         for (Path side : List.of(serverFiles, clientFiles)) {
             write(side, one + two, old);
-            nanos.addAndGet(LiveMaterial.EACH.toNanos());
+            nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
             assertThat(talk(serving, calling, ReloadingTls.PROTOCOL)).isEqualTo("TLSv1.3");
         }
         // when the certificates are swapped, one after the other, then
         for (Path side : List.of(serverFiles, clientFiles)) {
             write(side, one + two, node(other));
-            nanos.addAndGet(LiveMaterial.EACH.toNanos());
+            nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
             assertThat(talk(serving, calling, ReloadingTls.PROTOCOL)).isEqualTo("TLSv1.3");
         }
         // when the first CA is dropped, then
         for (Path side : List.of(serverFiles, clientFiles)) {
             write(side, two, node(other));
-            nanos.addAndGet(LiveMaterial.EACH.toNanos());
+            nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
             assertThat(talk(serving, calling, ReloadingTls.PROTOCOL)).isEqualTo("TLSv1.3");
         }
         // and what the first one signed is refused from now on
         write(clientFiles, two, old);
-        nanos.addAndGet(LiveMaterial.EACH.toNanos());
+        nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
         SSLContext stranger = live(clientFiles).sslContext();
         assertThatIOException().isThrownBy(() -> talk(serving, stranger, ReloadingTls.PROTOCOL));
         assertThat(problems).isEmpty();
@@ -170,9 +170,9 @@ class ReloadingTlsTest {
 
         // when the certificate is there before its key
         Files.writeString(serverFiles.resolve("tls.crt"), next.certificatePem());
-        nanos.addAndGet(LiveMaterial.EACH.toNanos());
+        nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
         Optional<Instant> meanwhile = server.expiry();
-        nanos.addAndGet(LiveMaterial.EACH.toNanos());
+        nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
         server.expiry();
 
         // then
@@ -183,7 +183,7 @@ class ReloadingTlsTest {
 
         // when the key has come
         Files.writeString(serverFiles.resolve("tls.key"), next.keyPem());
-        nanos.addAndGet(LiveMaterial.EACH.toNanos());
+        nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos());
 
         // then
         assertThat(server.expiry()).contains(next.certificate().getNotAfter().toInstant());
@@ -202,7 +202,7 @@ class ReloadingTlsTest {
                 ca.issue(
                         CertificateRequest.node("node-1", List.of("localhost"), List.of(), LIFE.dividedBy(2)),
                         Instant.now()));
-        nanos.addAndGet(LiveMaterial.EACH.toNanos() - 1);
+        nanos.addAndGet(FileMaterialSource.CHECK_INTERVAL.toNanos() - 1);
 
         // then
         assertThat(server.expiry()).isEqualTo(before);

@@ -331,7 +331,7 @@ public final class AgedState {
     /** Asks one node after the other until one can answer. */
     private Answer call(Nodes asked, Request request) {
         return await("an answer for the aged state")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)

@@ -29,7 +29,7 @@ public record Group(Nodes nodes, String namespace, String name) {
     public static final Map<String, Integer> SEATED = Map.of("intervalMillis", 500, "misses", 6);
 
     /** Removes nobody while a test runs. */
-    public static final Map<String, Integer> PATIENT = Map.of("intervalMillis", 60_000, "misses", 10);
+    public static final Map<String, Integer> SLOW_HEARTBEATS = Map.of("intervalMillis", 60_000, "misses", 10);
 
     public String path() {
         return "/v1/namespaces/" + namespace + "/groups/" + name;
@@ -74,7 +74,7 @@ public record Group(Nodes nodes, String namespace, String name) {
     /** Waits until every node shows the same view, and it is as wanted. */
     public JsonNode awaitView(String what, Predicate<JsonNode> wanted) {
         return await(what)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(this::agreedView, view -> !view.isMissingNode() && wanted.test(view));
     }
 
@@ -120,7 +120,7 @@ public record Group(Nodes nodes, String namespace, String name) {
     /** The reason of the last removal of a member, on every node; waits for it. */
     public JsonNode awaitRemoval(String memberId) {
         return await("removal of " + memberId)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> removal(memberId), removal -> !removal.isMissingNode());
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 /** The nodes of a cluster that clients may ask. */
 public interface Nodes {
     /** For whatever has to happen; nothing here is about speed. */
-    Duration LIMIT = Duration.ofSeconds(60);
+    Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Of the nodes that run now. */
     List<NodeApi> apis();

@@ -10,8 +10,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Requests that are sent one after the other, again and again, until one fails. */
-public final class SteadyRequests implements Started.Part {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+public final class SteadyRequests implements StartedResources.Part {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** One of them. */
     public interface Request {
@@ -76,7 +76,7 @@ public final class SteadyRequests implements Started.Part {
     /** Waits for some rounds that began after this; fails where a request has failed. */
     public void goOn() {
         int now = rounds.get();
-        await("requests").atMost(LIMIT).until(() -> rounds.get() > now + 2 || !allSucceed());
+        await("requests").atMost(TIMEOUT).until(() -> rounds.get() > now + 2 || !allSucceed());
         assertThat(failures).isEmpty();
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /** One connection to a stream of server-sent events, and what has come over it. */
-public final class WatchStream implements Started.Part {
+public final class WatchStream implements StartedResources.Part {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client;
@@ -55,7 +55,7 @@ public final class WatchStream implements Started.Part {
             client.shutdownNow();
             throw new IOException("a watch was answered " + response.statusCode());
         }
-        WatchStream watch = Started.add(new WatchStream(client, response.body()));
+        WatchStream watch = StartedResources.add(new WatchStream(client, response.body()));
         watch.reader.start();
         return watch;
     }
@@ -88,13 +88,13 @@ public final class WatchStream implements Started.Part {
 
     public Event awaitEvent(String what, Predicate<Event> wanted) {
         return await(what)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> events.stream().filter(wanted).findFirst(), Optional::isPresent)
                 .orElseThrow();
     }
 
     public void awaitEnd() {
-        await("end of the stream").atMost(Nodes.LIMIT).until(() -> ended);
+        await("end of the stream").atMost(Nodes.TIMEOUT).until(() -> ended);
     }
 
     @Override

@@ -330,7 +330,7 @@ class ApiServerOutageIT {
     /** Unlike the namespace's, its failure asks the API server nothing. */
     private static void await(String what, Callable<Boolean> condition) {
         Awaitility.await(what)
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(condition);
     }

@@ -47,11 +47,11 @@ class ChangesIT {
 
     @Test
     void theCommandRunsThroughEveryChangeAndNoWriteIsLost() throws Exception {
-        operator.set("GM_CERTIFICATE_TRUST_WAIT=" + (kubernetes.looksQuickly() ? "20s" : "150s"));
+        operator.set("GM_CERTIFICATE_TRUST_WAIT=" + (kubernetes.pollsQuickly() ? "20s" : "150s"));
         namespace.apply(Manifests.secureCluster("demo", 3, "security: {access: open}"));
         Path theirs = createSecrets();
         namespace.awaitReady("demo", 3);
-        Writers writers = new Writers(namespace);
+        WriterPods writers = new WriterPods(namespace);
         long token = writers.last().token();
         createPodWithoutToken();
         String ours = authorities();
@@ -87,7 +87,7 @@ class ChangesIT {
         }
         System.out.println(acknowledged.size() + " writes were acknowledged");
         assertThat(acknowledged).isNotEmpty();
-        assertThat(writers.since(token).stream().map(Writers.Line::token).distinct())
+        assertThat(writers.since(token).stream().map(WriterPods.Line::token).distinct())
                 .containsExactly(token);
         assertThat(namespace.kubectl("logs", "-l", "app=writers", "-c", "groupmembership", "--tail=-1"))
                 .doesNotContain("fenced", "none of the CAs");

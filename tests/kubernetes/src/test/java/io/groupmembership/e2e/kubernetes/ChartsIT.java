@@ -40,16 +40,16 @@ class ChartsIT {
                 .map(block -> block.group(1))
                 .iterator();
         prepare();
-        AtomicLong mostCopies = new AtomicLong();
+        AtomicLong maxCopies = new AtomicLong();
         try (Namespace namespace = new Namespace("charts");
                 ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor()) {
             namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
             var _ = counter.scheduleWithFixedDelay(
-                    () -> mostCopies.accumulateAndGet(copies(), Math::max), 0, 100, TimeUnit.MILLISECONDS);
+                    () -> maxCopies.accumulateAndGet(copies(), Math::max), 0, 100, TimeUnit.MILLISECONDS);
             type("kubectl config set-context --current --namespace charts");
 
             assertThat(type(blocks.next())).contains("[\"/bin/pushgateway\"]");
-            Requests requests = runWithoutAStandby(namespace);
+            ServiceProber requests = runWithoutAStandby(namespace);
             assertThat(type(blocks.next())).contains("STATUS: deployed");
             requests.awaitAnswers();
             requests.during("chart: the leader is deleted", () -> type(blocks.next()));
@@ -82,20 +82,20 @@ class ChartsIT {
                             .kubectl("events", "--for", "service/web")
                             .contains("kubectl annotate service -n charts web groupmembership.io/leader-of-"));
         }
-        assertThat(mostCopies).hasValue(1);
+        assertThat(maxCopies).hasValue(1);
         assertThat(type(blocks.next())).contains("replicas: 2");
         assertThat(blocks.hasNext()).isFalse();
     }
 
     /** Measures an upgrade with one replica that is recreated, and scales it to zero. */
-    private Requests runWithoutAStandby(Namespace namespace) {
+    private ServiceProber runWithoutAStandby(Namespace namespace) {
         type("""
     helm create web
     sed -n '/^image:/,$p' values.yaml >plain.yaml
     helm install web ./web -f plain.yaml --set readinessProbe.periodSeconds=1 --wait
     kubectl patch deployment web -p 'spec: {strategy: {type: Recreate, rollingUpdate: null}}'
     """);
-        Requests requests = Requests.start(namespace, "web", "9091/-/ready");
+        ServiceProber requests = ServiceProber.start(namespace, "web", "9091/-/ready");
         requests.during(
                 "plain chart: a good upgrade",
                 () -> type("helm upgrade web ./web --reuse-values --set-string image.tag=2 --wait"));
@@ -110,7 +110,7 @@ class ChartsIT {
     private void prepare() throws IOException {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 Kubernetes.HOME.resolve("tests/kubernetes/pushgateway-images").toString(),
                 directory.toString());
         Stream.of("1", "2", "broken").forEach(tag -> kubernetes.load(directory.resolve(tag + ".tar")));
@@ -123,7 +123,7 @@ class ChartsIT {
 
     private String type(String commands) {
         String output = Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 "env",
                 "-C",
                 directory.toString(),

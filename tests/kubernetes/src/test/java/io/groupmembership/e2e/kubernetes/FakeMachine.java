@@ -14,7 +14,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 
 /** A machine of Kubernetes that is only an object. Its pods are objects too: what a kubelet would say of them, this says. */
-final class FakeMachine implements Started.Part {
+final class FakeMachine implements StartedResources.Part {
     private static final String NAME = "fake";
     private static final String LEASES = "kube-node-lease";
     private static final Duration RENEWAL = Duration.ofSeconds(5);
@@ -44,7 +44,7 @@ final class FakeMachine implements Started.Part {
     }
 
     FakeMachine start() {
-        Started.add(this);
+        StartedResources.add(this);
         namespace
                 .client()
                 .nodes()
@@ -223,7 +223,7 @@ final class FakeMachine implements Started.Part {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .dontCatchUncaughtExceptions()
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException
                         || (e instanceof KubernetesClientException refusal && refusal.getCode() >= 429))
                 .until(request, _ -> true);
@@ -238,7 +238,7 @@ final class FakeMachine implements Started.Part {
         heartbeat.shutdownNow();
         // nobody else ends these pods, and a namespace waits for them
         Awaitility.await("the pods of the machine are gone")
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .ignoreExceptionsInstanceOf(
                         KubernetesClientException.class) // a thousand take longer than a request may
                 .until(this::deletePods);

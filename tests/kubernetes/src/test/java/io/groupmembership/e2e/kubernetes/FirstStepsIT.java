@@ -95,15 +95,15 @@ class FirstStepsIT {
     @Test
     @Order(3)
     void kubectlMovesTheLead() {
-        String heir = namespace
+        String successor = namespace
                 .view("demo", "payments")
                 .get("members")
                 .get(3)
                 .get("memberId")
                 .asText();
 
-        namespace.kubectl("annotate", "--overwrite", "group", "payments", "groupmembership.io/move-lead=" + heir);
-        namespace.kubectl("wait", "group/payments", "--for=jsonpath={.status.leader}=" + heir, "--timeout=60s");
+        namespace.kubectl("annotate", "--overwrite", "group", "payments", "groupmembership.io/move-lead=" + successor);
+        namespace.kubectl("wait", "group/payments", "--for=jsonpath={.status.leader}=" + successor, "--timeout=60s");
         namespace.await(
                 "the annotation is gone",
                 () -> !namespace
@@ -199,7 +199,7 @@ class FirstStepsIT {
     void aRollOutReplacesEveryMemberAndNoneHasCrashed() {
         Set<String> before = memberIds("payments");
         namespace.kubectl("rollout", "restart", "deployment/shop");
-        namespace.kubectl("rollout", "status", "deployment/shop", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "deployment/shop", Namespace.TIMEOUT_OPTION);
         // a pod may be ready a moment before it is a member, and the last of the old ones is out by then or soon after
         namespace.await("five new members", () -> {
             Set<String> after = memberIds("payments");
@@ -251,7 +251,7 @@ class FirstStepsIT {
         namespace.apply(Manifests.job("report", "reports"));
         namespace.await("the job's pod is a member", () -> memberIds("reports").size() == 1);
         String pod = memberIds("reports").iterator().next();
-        namespace.kubectl("wait", "--for=condition=complete", "job/report", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=condition=complete", "job/report", Namespace.TIMEOUT_OPTION);
 
         namespace.await("the job's pod has left", () -> memberIds("reports").isEmpty());
         assertThat(removal("reports", pod).get("reason").asText()).isEqualTo("left");

@@ -89,7 +89,7 @@ class ForeignClusterIT {
     /** Returns what {@code cluster owns} prints, followed by its exit code. */
     private static String owns(String container, String file) {
         return Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 "sh",
                 "-c",
                 "GM_KUBE_NAME=$1 \"$0\" owns \"$2\" 2>&1; printf $?",
@@ -100,7 +100,7 @@ class ForeignClusterIT {
 
     private String runClients(String testKubeconfig) {
         return Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 "env",
                 "GM_TEST_KUBECONFIG=" + testKubeconfig,
                 "GM_KUBERNETES_IMAGE=" + Kubernetes.image(),

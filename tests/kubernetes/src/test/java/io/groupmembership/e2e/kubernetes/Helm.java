@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 
 /** The helm that tests/kubernetes/helm builds, or the one that {@code GM_HELM} names. It runs on this machine. */
 final class Helm {
-    private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
 
     private final String program = Kubernetes.run(
-                    BUILD_LIMIT,
+                    BUILD_TIMEOUT,
                     Kubernetes.HOME.resolve("tests/kubernetes/helm/build").toString())
             .strip();
 
@@ -26,7 +26,7 @@ final class Helm {
     /** Runs helm, and returns what it printed; fails where it fails. */
     String run(String... arguments) {
         return Kubernetes.run(
-                Namespace.PATIENCE.plusMinutes(1),
+                Namespace.TIMEOUT.plusMinutes(1),
                 Stream.concat(Stream.of(program), Arrays.stream(arguments)).toArray(String[]::new));
     }
 

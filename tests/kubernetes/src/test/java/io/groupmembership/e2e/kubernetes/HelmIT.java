@@ -389,8 +389,8 @@ class HelmIT {
     void anApiServerThatHasTheManifestsTakesTheChartsWithoutAConflict() {
         String replicas = "operator.replicas=%d,webhook.replicas=%d"
                 .formatted(
-                        SystemDeployment.operator().usualReplicas(),
-                        SystemDeployment.webhook().usualReplicas());
+                        SystemDeployment.operator().originalReplicas(),
+                        SystemDeployment.webhook().originalReplicas());
         String charts = system("--set", "networkPolicies.enabled=true", "--set", replicas)
                 + helm.template(Helm.chart("groupmembership-crds"), SYSTEM);
 

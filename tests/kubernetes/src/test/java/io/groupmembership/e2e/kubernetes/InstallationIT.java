@@ -142,11 +142,11 @@ class InstallationIT {
                 () -> condition("Ready").getMessage().equals("paused before: apply the changed spec"));
 
         namespace.kubectl("scale", "statefulset/demo", "--replicas=0");
-        namespace.kubectl("wait", "--for=delete", "pod/demo-0", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=delete", "pod/demo-0", Namespace.TIMEOUT_OPTION);
         namespace.await(
                 "the quorum is lost", () -> condition("QuorumLost").getStatus().equals("True"));
         namespace.kubectl("annotate", "gmc/demo", "groupmembership.io/paused-");
-        namespace.kubectl("wait", "--for=condition=Ready", "gmc/demo", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=condition=Ready", "gmc/demo", Namespace.TIMEOUT_OPTION);
 
         assertThat(asAccount("vm", "kv", "get", "colour", "-n", NAME)).startsWith("green");
         assertThat(namespace.kubectl("get", "service", "demo", "-o", "jsonpath={.spec.type}"))
@@ -185,7 +185,7 @@ class InstallationIT {
         namespace.kubectl("delete", "gmc", "demo");
         namespace.kubectl("delete", "pvc,secret", "-l", "groupmembership.io/cluster=demo");
         namespace.apply(Manifests.secureCluster("demo", 3, "startFrom: Backup"));
-        namespace.kubectl("wait", "--for=condition=Ready", "pod/demo-backups", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=condition=Ready", "pod/demo-backups", Namespace.TIMEOUT_OPTION);
         String newest = namespace
                 .kubectl("exec", "demo-backups", "--", "ls", "/backups")
                 .strip();
@@ -220,7 +220,7 @@ class InstallationIT {
                 NAME,
                 "--kubeconfig=" + workstation.kubeconfig(),
                 "--wait",
-                Namespace.TIMEOUT);
+                Namespace.TIMEOUT_OPTION);
     }
 
     private void patch(String spec) {

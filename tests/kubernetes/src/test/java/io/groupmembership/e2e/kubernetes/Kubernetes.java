@@ -36,15 +36,15 @@ final class Kubernetes {
 
     private static final String CLUSTER =
             HOME.resolve("tests/kubernetes/cluster").toString();
-    private static final Duration COMMAND_LIMIT = Duration.ofMinutes(10);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
 
     private static Optional<Kubernetes> shared = Optional.empty();
 
-    private final Optional<Server> container;
+    private final Optional<KubernetesContainer> container;
     private final KubernetesClient client;
     private final List<String> kubectl;
 
-    private Kubernetes(Optional<Server> container, Config config) {
+    private Kubernetes(Optional<KubernetesContainer> container, Config config) {
         this.container = container;
         this.client = new KubernetesClientBuilder().withConfig(config).build();
         this.kubectl = kubectlOf(this);
@@ -89,7 +89,7 @@ final class Kubernetes {
         }
         System.out.println("Starting a Kubernetes in a container; KUBECONFIG is ignored");
         K3sContainer server = newServer();
-        Server.startForThisProcess(server);
+        KubernetesContainer.startForThisProcess(server);
         return install(server, 1);
     }
 
@@ -110,7 +110,7 @@ final class Kubernetes {
     }
 
     /** Whether its kubelets bring what has changed in a Secret to the pods within half a minute: the image has to help. */
-    boolean looksQuickly() {
+    boolean pollsQuickly() {
         return container.isPresent() && given("GM_KUBERNETES_IMAGE").isEmpty();
     }
 
@@ -120,13 +120,13 @@ final class Kubernetes {
      * @param replicas of operator and webhook: each start of a pod takes seconds of processor time
      */
     static Kubernetes install(K3sContainer server, int replicas, Machine... machines) {
-        Server started = Server.of(server);
+        KubernetesContainer started = KubernetesContainer.of(server);
         Kubernetes kubernetes = new Kubernetes(Optional.of(started), Config.fromKubeconfig(started.kubeconfig()));
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("cordon", machine.name()));
         List<String> install = new ArrayList<>(
                 List.of("env", "GM_KUBE_REPLICAS=" + replicas, CLUSTER, "install", server.getContainerId()));
         Stream.of(machines).map(Machine::containerId).forEach(install::add);
-        run(COMMAND_LIMIT, install.toArray(String[]::new));
+        run(COMMAND_TIMEOUT, install.toArray(String[]::new));
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("uncordon", machine.name()));
         return kubernetes;
     }
@@ -154,7 +154,7 @@ final class Kubernetes {
     }
 
     /** The server's container, for what is done to a machine; empty for a Kubernetes that was there before. */
-    Optional<Server> server() {
+    Optional<KubernetesContainer> server() {
         return container;
     }
 
@@ -167,7 +167,7 @@ final class Kubernetes {
     String feedKubectl(String input, String... arguments) {
         List<String> command = new ArrayList<>(kubectl);
         command.addAll(Arrays.asList(arguments));
-        return feed(COMMAND_LIMIT, input, command.toArray(String[]::new));
+        return feed(COMMAND_TIMEOUT, input, command.toArray(String[]::new));
     }
 
     /** What kubectl makes of a kustomization of this repository. */
@@ -185,7 +185,7 @@ final class Kubernetes {
         Assumptions.assumeTrue(container.isPresent(), "no machine of this Kubernetes is ours");
         String id = container.orElseThrow().containerId();
         return run(
-                COMMAND_LIMIT,
+                COMMAND_TIMEOUT,
                 Stream.concat(Stream.of("docker", "exec", id), Stream.of(command))
                         .toArray(String[]::new));
     }
@@ -200,13 +200,13 @@ final class Kubernetes {
 
     static String docker(String... arguments) {
         return run(
-                COMMAND_LIMIT,
+                COMMAND_TIMEOUT,
                 Stream.concat(Stream.of("docker"), Stream.of(arguments)).toArray(String[]::new));
     }
 
     /** Runs a program on this machine, and returns what it printed; fails where it fails. */
-    static String run(Duration limit, String... command) {
-        return feed(limit, "", command);
+    static String run(Duration timeout, String... command) {
+        return feed(timeout, "", command);
     }
 
     /** Hides the user's own clusters from a program. Some of these variables would override {@code --kubeconfig}. */
@@ -220,7 +220,7 @@ final class Kubernetes {
         return program;
     }
 
-    private static String feed(Duration limit, String input, String... command) {
+    private static String feed(Duration timeout, String input, String... command) {
         try {
             Path errors = Files.createTempFile("command", ".err");
             Process process = isolated(new ProcessBuilder(command))
@@ -229,7 +229,7 @@ final class Kubernetes {
             try (var stdin = process.getOutputStream()) {
                 stdin.write(input.getBytes(StandardCharsets.UTF_8));
             }
-            Thread killer = Thread.startVirtualThread(() -> killAfter(process, limit));
+            Thread killer = Thread.startVirtualThread(() -> killAfter(process, timeout));
             String output;
             try (InputStream stdout = process.getInputStream()) {
                 output = new String(stdout.readAllBytes(), StandardCharsets.UTF_8);
@@ -251,9 +251,9 @@ final class Kubernetes {
         }
     }
 
-    private static void killAfter(Process process, Duration limit) {
+    private static void killAfter(Process process, Duration timeout) {
         try {
-            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {

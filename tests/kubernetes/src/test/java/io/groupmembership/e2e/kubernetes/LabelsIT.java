@@ -241,7 +241,7 @@ class LabelsIT {
                         "sleep 5",
                         "until wget -qO- '127.0.0.1:7117/v1/self?wait=member' | grep -q incarnation; do :; done"));
 
-        namespace.kubectl("wait", "--for=condition=Complete", "job/quick", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=condition=Complete", "job/quick", Namespace.TIMEOUT_OPTION);
 
         namespace.awaitMembers("quick", 0);
         assertThat(namespace.group("quick").at("/status/view").asLong()).isGreaterThanOrEqualTo(4);

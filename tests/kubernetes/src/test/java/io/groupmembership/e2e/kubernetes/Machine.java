@@ -1,7 +1,7 @@
 package io.groupmembership.e2e.kubernetes;
 
 import com.github.dockerjava.api.model.Network.Ipam;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.testcontainers.k3s.K3sContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** A further machine of a Kubernetes of the test's own, with the faults that machines have. */
-final class Machine implements Started.Part {
+final class Machine implements StartedResources.Part {
     static final String SERVER = "server";
     private static final String TOKEN = "/etc/rancher/k3s/token";
 
@@ -41,7 +41,7 @@ final class Machine implements Started.Part {
     }
 
     /** The server and its network, which end after the machines. */
-    private record Surroundings(K3sContainer server, Network network) implements Started.Part {
+    private record Surroundings(K3sContainer server, Network network) implements StartedResources.Part {
         @Override
         public void end() {
             server.stop();
@@ -67,13 +67,13 @@ final class Machine implements Started.Part {
                 .createNetworkCmdModifier(command ->
                         command.withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(subnet + ".0/24"))))
                 .build();
-        Started.add(new Surroundings(server.withNetwork(network).withNetworkAliases(SERVER), network));
+        StartedResources.add(new Surroundings(server.withNetwork(network).withNetworkAliases(SERVER), network));
         server.start();
         String token =
                 Kubernetes.docker("exec", server.getContainerId(), "cat", TOKEN).strip();
         List<Machine> machines = new ArrayList<>();
         for (String name : names) {
-            Machine machine = Started.add(new Machine(name, network, subnet + "." + (200 + machines.size())));
+            Machine machine = StartedResources.add(new Machine(name, network, subnet + "." + (200 + machines.size())));
             machine.container
                     .withEnv("K3S_URL", "https://" + SERVER + ":6443")
                     .withEnv("K3S_TOKEN", token)

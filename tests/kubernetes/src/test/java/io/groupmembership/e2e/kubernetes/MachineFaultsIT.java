@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.testcontainers.k3s.K3sContainer;
 /** A machine with members on it is paused, cut off and killed; nodes and operator are on another one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class MachineFaultsIT {

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.JoinWorkload;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class MachinePoolSoak {
     private static final int PODS = 6;
@@ -59,7 +59,7 @@ class MachinePoolSoak {
     void machinesAreDrainedOneAfterTheOther() throws Exception {
         Stream<String> names = Stream.concat(machines.stream().map(Machine::name), Stream.of(Machine.SERVER));
         for (String machine : names.toList()) {
-            JoinStream stream = joins("drain-" + machine);
+            JoinWorkload stream = joins("drain-" + machine);
             stream.awaitMore(20);
             long begin = System.nanoTime();
             kubernetes.kubectl("drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=300s");
@@ -93,7 +93,7 @@ class MachinePoolSoak {
                 .orElseThrow()
                 .getMetadata()
                 .getName();
-        JoinStream stream = joins("lost");
+        JoinWorkload stream = joins("lost");
         stream.awaitMore(20);
         lost.kill();
         stream.awaitMore(20);
@@ -115,8 +115,8 @@ class MachinePoolSoak {
         stream.assertAllThereOnce(0);
     }
 
-    private JoinStream joins(String group) throws Exception {
-        return new JoinStream(new Group(nodes, namespace.name(), group).withPolicy(Group.PATIENT))
+    private JoinWorkload joins(String group) throws Exception {
+        return new JoinWorkload(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
                 .clients(4, Duration.ofMillis(200))
                 .answeredAt(nodes.address())
                 .start();

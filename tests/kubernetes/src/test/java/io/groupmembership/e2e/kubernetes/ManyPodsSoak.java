@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * -Dgm.groups=1000}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class ManyPodsSoak {
     private static final int PODS = Integer.getInteger("gm.pods", 10_000);
@@ -61,7 +61,7 @@ class ManyPodsSoak {
 
     private ClusterNodes nodes;
     private NodeApi node;
-    private OperatorUse operator;
+    private OperatorResourceUsage operator;
     private String template;
 
     @AfterAll
@@ -81,7 +81,7 @@ class ManyPodsSoak {
         namespace.awaitReady("demo", 1);
         nodes = new ClusterNodes(namespace, "demo");
         node = nodes.apis().getFirst();
-        operator = Started.add(new OperatorUse(namespace));
+        operator = StartedResources.add(new OperatorResourceUsage(namespace));
         machine.start();
         template = json.asJson(machine.create("template", Map.of("groupmembership.io/group", PLACEHOLDER)));
         machine.remove("template");
@@ -94,7 +94,7 @@ class ManyPodsSoak {
                 .client()
                 .resources(io.groupmembership.crds.Group.class)
                 .inNamespace(namespace.name())
-                .watch(new Writes<>(this::written))) {
+                .watch(new ObjectWriteLog<>(this::written))) {
             measure("all pods start", PODS, Duration.ZERO, this::start);
             measureSteadyState();
             operators.scale(0);
@@ -135,7 +135,7 @@ class ManyPodsSoak {
                 "the Groups show each change",
                 () -> changes.stream().map(this::lagSeconds).allMatch(Optional::isPresent));
         Awaitility.await("the operator has nothing left to write")
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
                 .until(() -> operator.metric("gm_mirror_waiting") == 0);
@@ -157,7 +157,7 @@ class ManyPodsSoak {
                         : "median lag %.2f s, longest %.2f s".formatted(lags.get(lags.size() / 2), lags.getLast()),
                 100 * (operator.metric("process_cpu_time_ns") - cpuNanos) / settled,
                 operator.metric("jvm_gc_live_data_size_bytes") / (1 << 20),
-                operator.mostMemory() >> 20,
+                operator.maxMemory() >> 20,
                 operator.memoryLimit() >> 20);
         assertThat(operator.restarts()).isEqualTo(restarts);
         Awaitility.await("the Groups count all pods")

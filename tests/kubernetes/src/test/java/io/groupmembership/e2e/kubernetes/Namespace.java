@@ -31,10 +31,10 @@ import org.awaitility.Awaitility;
 
 /** A namespace of one test's own; everything in it goes with it. */
 final class Namespace implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(8);
+    static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     /** The same for what kubectl waits for. */
-    static final String TIMEOUT = "--timeout=" + PATIENCE.toSeconds() + "s";
+    static final String TIMEOUT_OPTION = "--timeout=" + TIMEOUT.toSeconds() + "s";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -50,7 +50,7 @@ final class Namespace implements AutoCloseable {
         this.name = name;
         // one that an earlier try has left goes first
         Awaitility.await("there is no namespace " + name)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> client().namespaces().withName(name).get() == null);
         kubernetes
                 .client()
@@ -109,13 +109,13 @@ final class Namespace implements AutoCloseable {
                 .toList();
         // a pod that was killed last may still be missing there
         Awaitility.await("the status has the nodes")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster(cluster).getStatus().nodes().stream()
                                 .filter(NodeStatus::inConfiguration)
                                 .map(NodeStatus::nodeId))
                         .containsExactlyInAnyOrderElementsOf(nodeIds));
         // the node that answers may be a follower that lags
-        Awaitility.await("Raft has the nodes").atMost(PATIENCE).untilAsserted(() -> {
+        Awaitility.await("Raft has the nodes").atMost(TIMEOUT).untilAsserted(() -> {
             JsonNode raft = get(cluster, "/v1/raft");
             assertThat(raft.get("peers").findValuesAsText("peerId"))
                     .map(peerId -> peerId.substring(0, peerId.indexOf('.')))
@@ -199,7 +199,7 @@ final class Namespace implements AutoCloseable {
     void await(String what, Callable<Boolean> condition) {
         try {
             Awaitility.await(what)
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollInterval(200, TimeUnit.MILLISECONDS)
                     .until(condition);
         } catch (org.awaitility.core.ConditionTimeoutException e) {
@@ -305,13 +305,13 @@ final class Namespace implements AutoCloseable {
         client().resources(GroupMembershipCluster.class).inNamespace(name).delete();
         client().apps().statefulSets().inNamespace(name).delete();
         client().apps().deployments().inNamespace(name).delete();
-        Awaitility.await("the pods of " + name + " are gone").atMost(PATIENCE).until(() -> {
+        Awaitility.await("the pods of " + name + " are gone").atMost(TIMEOUT).until(() -> {
             client().pods().inNamespace(name).withGracePeriod(0).delete();
             return client().pods().inNamespace(name).list().getItems().isEmpty();
         });
         client().namespaces().withName(name).delete();
         Awaitility.await("namespace " + name + " is gone")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> client().namespaces().withName(name).get() == null);
     }
 }

@@ -124,7 +124,7 @@ class NothingLostIT {
                 .isEqualTo("data-shop-0");
 
         namespace.kubectl("label", "pvc", "data-shop-2", HAND_OVER);
-        namespace.kubectl("wait", "--for=delete", "pvc/data-shop-2", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=delete", "pvc/data-shop-2", Namespace.TIMEOUT_OPTION);
     }
 
     private static String claim(String name, String more) {
@@ -224,7 +224,7 @@ class NothingLostIT {
         Workstation workstation = Workstation.of(kubernetes, directory);
 
         String said = Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 "sh",
                 "-c",
                 "\"$0\" --kubeconfig \"$1\" -n nothing-lost delete gmc shop 2>&1",
@@ -251,7 +251,7 @@ class NothingLostIT {
                 "patch", webhook, "--type=json", "-p", "[{\"op\": \"add\", " + path + ", \"value\": " + skip + "}]");
         try {
             Awaitility.await()
-                    .atMost(Namespace.PATIENCE)
+                    .atMost(Namespace.TIMEOUT)
                     .untilAsserted(() -> assertThatThrownBy(() -> run(
                                     "late", "--annotations=" + WHILE_LEADER, "--labels=" + GROUP, "--dry-run=server"))
                             .hasMessageContaining("is not installed, or does not manage namespace nothing-lost"));

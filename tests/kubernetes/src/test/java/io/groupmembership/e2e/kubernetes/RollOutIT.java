@@ -14,7 +14,7 @@ import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * their limits.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class RollOutIT {
@@ -65,11 +65,11 @@ class RollOutIT {
     private final Namespace namespace = new Namespace("roll-out");
     private final FakeMachine machine = new FakeMachine(namespace);
     private final AtomicInteger addresses = new AtomicInteger();
-    private final AtomicInteger mostEndpoints = new AtomicInteger();
+    private final AtomicInteger maxEndpoints = new AtomicInteger();
     private final AtomicLong creationNanos = new AtomicLong();
-    private final Writes<io.groupmembership.crds.Group> groupWrites = new Writes<>(group -> {});
-    private final Writes<EndpointSlice> sliceWrites = new Writes<>(
-            slice -> mostEndpoints.accumulateAndGet(slice.getEndpoints().size(), Math::max));
+    private final ObjectWriteLog<io.groupmembership.crds.Group> groupWrites = new ObjectWriteLog<>(group -> {});
+    private final ObjectWriteLog<EndpointSlice> sliceWrites = new ObjectWriteLog<>(
+            slice -> maxEndpoints.accumulateAndGet(slice.getEndpoints().size(), Math::max));
 
     /** A pod that is a member. */
     private record Member(String name, String ip, long incarnation) {}
@@ -77,7 +77,7 @@ class RollOutIT {
     private final List<Watch> watches = new ArrayList<>();
     private NodeApi node;
     private Group group;
-    private OperatorUse operator;
+    private OperatorResourceUsage operator;
     private Map<String, Integer> restarts;
 
     @BeforeAll
@@ -86,7 +86,7 @@ class RollOutIT {
         namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
         // the writes of an operator that should only stand by would count too
         operators.scale(2);
-        operator = Started.add(new OperatorUse(namespace));
+        operator = StartedResources.add(new OperatorResourceUsage(namespace));
         restarts = operator.restarts();
         namespace.awaitReady("demo", 1);
         ClusterNodes nodes = new ClusterNodes(namespace, "demo");
@@ -157,10 +157,10 @@ class RollOutIT {
                 Duration.ofNanos(creationNanos.get() / (2L * PODS)).toMillis(),
                 CLIENTS,
                 memoryBefore >> 20,
-                operator.mostMemory() >> 20,
+                operator.maxMemory() >> 20,
                 operator.memoryLimit() >> 20,
                 operator.writes());
-        assertThat(operator.mostMemory()).isLessThan(operator.memoryLimit());
+        assertThat(operator.maxMemory()).isLessThan(operator.memoryLimit());
         // not zero: an earlier class may have restarted the operator, as by an outage of the API server
         assertThat(operator.restarts()).isEqualTo(restarts);
         // counters appear with their first use, so this needs an operator that has done its work
@@ -181,15 +181,15 @@ class RollOutIT {
     private Collection<Member> measure(String what, Callable<Collection<Member>> work) throws Exception {
         groupWrites.forget();
         sliceWrites.forget();
-        mostEndpoints.set(0);
+        maxEndpoints.set(0);
         long start = System.nanoTime();
         Collection<Member> members = work.call();
         Duration worked = since(start);
         awaitSettled(members);
         Duration settled = since(start);
 
-        int mostOfGroup = Writes.most(TEN_SECONDS, groupWrites);
-        int most = Writes.most(TEN_SECONDS, groupWrites, sliceWrites);
+        int maxOfGroup = ObjectWriteLog.max(TEN_SECONDS, groupWrites);
+        int max = ObjectWriteLog.max(TEN_SECONDS, groupWrites, sliceWrites);
         System.out.printf(
                 "%,d %s in %.1f s, all is written after %.1f s: %d writes of the group, %d of slices;"
                         + " most in 1 s %d and %d, together %d; in 10 s %d and %d, together %d;"
@@ -200,20 +200,20 @@ class RollOutIT {
                 seconds(settled),
                 groupWrites.count(),
                 sliceWrites.count(),
-                Writes.most(SECOND, groupWrites),
-                Writes.most(SECOND, sliceWrites),
-                Writes.most(SECOND, groupWrites, sliceWrites),
-                mostOfGroup,
-                Writes.most(TEN_SECONDS, sliceWrites),
-                most,
-                mostEndpoints.get(),
+                ObjectWriteLog.max(SECOND, groupWrites),
+                ObjectWriteLog.max(SECOND, sliceWrites),
+                ObjectWriteLog.max(SECOND, groupWrites, sliceWrites),
+                maxOfGroup,
+                ObjectWriteLog.max(TEN_SECONDS, sliceWrites),
+                max,
+                maxEndpoints.get(),
                 operator.memory() >> 20);
         assertThat(groupWrites.lost() || sliceWrites.lost()).isFalse();
         // 1 a second, and 16 slices; and a little, because some reach the API server later than others
-        assertThat(mostOfGroup).isBetween(1, 12);
+        assertThat(maxOfGroup).isBetween(1, 12);
         assertThat(sliceWrites.count()).isPositive();
-        assertThat(most).isLessThanOrEqualTo(220);
-        assertThat(mostEndpoints).hasValueLessThanOrEqualTo(MAX_ENDPOINTS);
+        assertThat(max).isLessThanOrEqualTo(220);
+        assertThat(maxEndpoints).hasValueLessThanOrEqualTo(MAX_ENDPOINTS);
         return members;
     }
 

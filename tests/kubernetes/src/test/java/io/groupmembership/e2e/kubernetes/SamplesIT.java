@@ -86,7 +86,7 @@ class SamplesIT {
         namespace.await("the leader's Service has the leader", () -> leaderServiceHas(first));
         namespace.kubectl("delete", "pod", first, "--grace-period=1");
         namespace.await("it has the next one", () -> !leader().equals(first) && leaderServiceHas(leader()));
-        namespace.kubectl("rollout", "status", "statefulset/store", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "statefulset/store", Namespace.TIMEOUT_OPTION);
         dnsHasTheMembersOfAHeadlessService();
         podsDivideShardsThroughARollOut();
     }
@@ -105,7 +105,7 @@ class SamplesIT {
                 "\n          readinessProbe: {periodSeconds: 1, exec: {command: [test, '!', -e, /dev/shm/unready]}}";
         namespace.apply(shards.replace("trap exit TERM", "trap '' TERM")
                 .replace("APPLICATION_IMAGE", "APPLICATION_IMAGE" + probe));
-        namespace.kubectl("rollout", "status", "deployment/crawler", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "deployment/crawler", Namespace.TIMEOUT_OPTION);
         awaitEvenShards();
         aPodHasNoShardsWhileItIsNotReady();
         aTerminatingPodLosesItsShardsWhileItStillAsks();

@@ -3,8 +3,8 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.JoinWorkload;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A cluster grows and shrinks by joint consensus while clients join without a pause. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class ScalingIT {
@@ -53,7 +53,7 @@ class ScalingIT {
     @Test
     @Order(1)
     void fromOneToThreeToFiveAndBackNoJoinThatWasAcknowledgedIsLost() throws Exception {
-        JoinStream stream = joins("calm");
+        JoinWorkload stream = joins("calm");
         stream.awaitMore(50);
         scale(3);
         namespace.assertRaftConfiguration("demo", 3);
@@ -65,8 +65,8 @@ class ScalingIT {
     @Test
     @Order(2)
     void theOperatorIsKilledAtEachStep() throws Exception {
-        try (AtEachStep steps = new AtEachStep(namespace, "demo", _ -> killOperator())) {
-            JoinStream stream = joins("no-operator");
+        try (OperatorStepHook steps = new OperatorStepHook(namespace, "demo", _ -> killOperator())) {
+            JoinWorkload stream = joins("no-operator");
             upAndDown(stream);
             end("3 -> 5 -> 3, the operator killed after " + steps.words(), stream);
             assertThat(steps.words()).hasSizeGreaterThanOrEqualTo(4);
@@ -76,8 +76,8 @@ class ScalingIT {
     @Test
     @Order(3)
     void aNodeIsKilledAtEachStep() throws Exception {
-        JoinStream stream = joins("no-node");
-        try (AtEachStep steps = new AtEachStep(
+        JoinWorkload stream = joins("no-node");
+        try (OperatorStepHook steps = new OperatorStepHook(
                 namespace,
                 "demo",
                 count -> namespace.kubectl(
@@ -95,14 +95,14 @@ class ScalingIT {
     }
 
     /** Each node answers for the members that it monitors. */
-    private JoinStream joins(String group) throws Exception {
-        return new JoinStream(new Group(nodes, namespace.name(), group).withPolicy(Group.PATIENT))
+    private JoinWorkload joins(String group) throws Exception {
+        return new JoinWorkload(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
                 .clients(CLIENTS, REST)
                 .answeredAt(nodes.address())
                 .start();
     }
 
-    private void upAndDown(JoinStream stream) {
+    private void upAndDown(JoinWorkload stream) {
         scale(5);
         namespace.assertRaftConfiguration("demo", 5);
         stream.awaitMore(50);
@@ -111,7 +111,7 @@ class ScalingIT {
         stream.awaitMore(50);
     }
 
-    private static void end(String what, JoinStream stream) throws InterruptedException {
+    private static void end(String what, JoinWorkload stream) throws InterruptedException {
         stream.stop();
         System.out.println(what + ": " + stream);
         stream.assertAllThereOnce(0);

@@ -91,7 +91,7 @@ class SeatsPodsIT {
                 "wait",
                 "gmc/demo",
                 "--for=jsonpath={.status.conditions[?(@.type==\"Ready\")].reason}=SeatsMoving",
-                Namespace.TIMEOUT);
+                Namespace.TIMEOUT_OPTION);
         namespace.awaitReady("demo", 3);
 
         for (Pod pod : pods) {

@@ -36,7 +36,7 @@ class SecretChangesIT {
      */
     private static final Duration QUICK_KUBELET = Duration.ofSeconds(20);
 
-    private static final Duration USUAL_KUBELET = Duration.ofSeconds(150);
+    private static final Duration DEFAULT_KUBELET_DELAY = Duration.ofSeconds(150);
 
     /** What a certificate has left of its life when the alert of docs/security.md goes off: 55 of 90 days. */
     private static final double ALERT = 55 / 90.0;
@@ -45,7 +45,7 @@ class SecretChangesIT {
     static Path directory;
 
     private final SystemDeployment operator = SystemDeployment.operator();
-    private final Duration wait = Kubernetes.get().looksQuickly() ? QUICK_KUBELET : USUAL_KUBELET;
+    private final Duration wait = Kubernetes.get().pollsQuickly() ? QUICK_KUBELET : DEFAULT_KUBELET_DELAY;
 
     /** More than half of it, and two waits: for its first use before the operator goes, and for the next one after that. */
     private final Duration life = wait.multipliedBy(10);

@@ -147,7 +147,7 @@ final class SecureCluster implements AutoCloseable {
     /** What must not change. On a busy machine, the nodes may not answer for some seconds. */
     String viewOfAMember() {
         JsonNode view = Awaitility.await("the nodes answer")
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(this::view, answer -> answer.has("view"));
         return view.path("view").asText() + " " + view.path("members");

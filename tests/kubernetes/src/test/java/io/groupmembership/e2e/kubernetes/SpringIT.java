@@ -140,7 +140,7 @@ class SpringIT {
                 ManualFile.read(PAGE, "pom.xml").replace(">VERSION<", ">" + version + "<"));
         ManualFile.save(PAGE, "src/main/java/example/Shop.java", directory);
         Kubernetes.run(
-                Namespace.PATIENCE,
+                Namespace.TIMEOUT,
                 Kubernetes.HOME.resolve("tests/kubernetes/spring-image").toString(),
                 version,
                 directory.toString());

@@ -1,6 +1,6 @@
 package io.groupmembership.e2e.kubernetes;
 
-import static io.groupmembership.e2e.kubernetes.Singleton.READY;
+import static io.groupmembership.e2e.kubernetes.SingletonWorkload.READY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.testing.Needs;
@@ -33,8 +33,8 @@ class StandbyComparisonIT {
     private static final String KILL_SIDECAR = "kill -KILL $(pidof java)";
 
     /** @param shape sets up the first release */
-    private record Row(String name, Consumer<Singleton> shape, Consumer<Singleton> step) {
-        Row(String name, Consumer<Singleton> step) {
+    private record Row(String name, Consumer<SingletonWorkload> shape, Consumer<SingletonWorkload> step) {
+        Row(String name, Consumer<SingletonWorkload> step) {
             this(name, _ -> {}, step);
         }
     }
@@ -47,7 +47,7 @@ class StandbyComparisonIT {
             new Row("never-ready", StandbyComparisonIT::evictAFailedRelease),
             new Row("migration", one -> one.release(MIGRATES).awaitRollOut()),
             new Row("roll-out", one -> one.release(READY).awaitRollOut()),
-            new Row("deletion", Singleton::deleteActive),
+            new Row("deletion", SingletonWorkload::deleteActive),
             new Row(
                     "unready",
                     one -> one.annotations.put("lead", "ready"),
@@ -90,7 +90,7 @@ class StandbyComparisonIT {
                     "command-probe",
                     one -> one.fields.put(
                             "readinessProbe", "{exec: {command: [test, -e, /dev/shm/ready]}, periodSeconds: 30}"),
-                    Singleton::deleteActive),
+                    SingletonWorkload::deleteActive),
             new Row("hanging-probe", one -> {
                 one.fields.put(
                         "startupProbe",
@@ -131,7 +131,7 @@ class StandbyComparisonIT {
 
     @TestFactory
     List<DynamicTest> theServiceComesBackWithOneCopy() {
-        Singleton.prepare(namespace);
+        SingletonWorkload.prepare(namespace);
         namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
         return ROWS.stream()
                 .filter(row -> row.name.matches(System.getProperty("gm.rows", ".*")))
@@ -151,18 +151,18 @@ class StandbyComparisonIT {
     }
 
     private String measure(Row row, boolean hasStandby) {
-        Singleton one = new Singleton(namespace, row.name, hasStandby);
+        SingletonWorkload one = new SingletonWorkload(namespace, row.name, hasStandby);
         try {
             row.shape.accept(one);
             one.expose();
             one.release("test -e /data/migrated || " + READY).awaitRollOut();
-            Requests requests = Requests.start(namespace, one.name, "8080/ready");
+            ServiceProber requests = ServiceProber.start(namespace, one.name, "8080/ready");
             if (hasStandby) {
                 namespace.awaitMembers(one.name, 2);
             }
             int before = requests.count();
             row.step.accept(one);
-            boolean recovers = requests.recovers(hasStandby ? Singleton.TIMEOUT : PLAIN_TIMEOUT);
+            boolean recovers = requests.recovers(hasStandby ? SingletonWorkload.TIMEOUT : PLAIN_TIMEOUT);
             if (hasStandby) {
                 System.out.println(one.name + " has run " + one.runs());
                 assertThat(recovers)
@@ -175,7 +175,7 @@ class StandbyComparisonIT {
         }
     }
 
-    private static void evictAFailedRelease(Singleton one) {
+    private static void evictAFailedRelease(SingletonWorkload one) {
         one.annotations.put("trial-limit", "10s");
         one.release("if test -e /data/repaired; then " + READY + "; fi");
         String failed = one.newest();
@@ -203,7 +203,7 @@ class StandbyComparisonIT {
     }
 
     /** The gap is that of installing a second workload, which takes the lead. */
-    private static void evictASpare(Singleton one) {
+    private static void evictASpare(SingletonWorkload one) {
         one.workload = one.hasStandby ? "second" : one.name;
         one.release(READY).awaitRollOut();
         if (one.hasStandby) {
@@ -223,7 +223,7 @@ class StandbyComparisonIT {
     }
 
     /** Kubernetes would remove the younger pod, so that one gets the lead first. */
-    private static void scaleDown(Singleton one) {
+    private static void scaleDown(SingletonWorkload one) {
         one.deleteActive();
         one.awaitRollOut();
         if (one.hasStandby) {
@@ -240,7 +240,7 @@ class StandbyComparisonIT {
     }
 
     /** Production loses its leader while the preview is next in line. */
-    private static void promoteAPreview(Singleton one) {
+    private static void promoteAPreview(SingletonWorkload one) {
         if (one.hasStandby) {
             one.workload = "green";
             one.release(READY).awaitRollOut();
@@ -266,7 +266,7 @@ class StandbyComparisonIT {
         }
     }
 
-    private static void promoteACanary(Singleton one) {
+    private static void promoteACanary(SingletonWorkload one) {
         one.strategy = "updateStrategy: {rollingUpdate: {partition: 1}}";
         one.release(READY).awaitRollOut();
         one.assertRunsStay("v1");

@@ -10,9 +10,9 @@ import org.awaitility.Awaitility;
 /**
  * The operator, or its webhook: what all clusters share.
  *
- * @param usualReplicas how many pods it had when this was created
+ * @param originalReplicas how many pods it had when this was created
  */
-record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
+record SystemDeployment(Kubernetes kubernetes, String name, int originalReplicas) {
     private static final String NAMESPACE = "groupmembership-system";
 
     static SystemDeployment operator() {
@@ -36,7 +36,7 @@ record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
     }
 
     void restore() {
-        scale(usualReplicas);
+        scale(originalReplicas);
     }
 
     /** Waits until so many of its pods are there and ready. */
@@ -49,14 +49,14 @@ record SystemDeployment(Kubernetes kubernetes, String name, int usualReplicas) {
     void set(String... variables) {
         kubectl(Stream.concat(Stream.of("set", "env", "deployment", name), Stream.of(variables))
                 .toArray(String[]::new));
-        kubectl("rollout", "status", "deployment", name, Namespace.TIMEOUT);
+        kubectl("rollout", "status", "deployment", name, Namespace.TIMEOUT_OPTION);
         // a roll-out counts as complete while its old pods are still terminating
-        awaitPods(usualReplicas);
+        awaitPods(originalReplicas);
     }
 
     private void awaitPods(int replicas) {
         Awaitility.await(name + " has " + replicas)
-                .atMost(Namespace.PATIENCE)
+                .atMost(Namespace.TIMEOUT)
                 .until(
                         this::pods,
                         pods -> pods.size() == replicas && pods.stream().allMatch(Readiness::isPodReady));

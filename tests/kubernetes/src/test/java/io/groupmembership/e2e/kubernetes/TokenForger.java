@@ -21,7 +21,7 @@ final class TokenForger {
 
     /** Of a Kubernetes whose server's key can be read; a test is skipped where that is not ours. */
     TokenForger(Kubernetes kubernetes) throws GeneralSecurityException {
-        Assumptions.assumeTrue(kubernetes.looksQuickly(), "where this Kubernetes has its keys is not known");
+        Assumptions.assumeTrue(kubernetes.pollsQuickly(), "where this Kubernetes has its keys is not known");
         String pem = kubernetes.onServer("cat", "/etc/rancher/k3s/sa.key");
         byte[] encoded = Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", ""));
         key = KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(encoded));

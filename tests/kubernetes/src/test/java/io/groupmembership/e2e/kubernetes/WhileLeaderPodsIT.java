@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
-import io.groupmembership.e2e.kubernetes.Writers.Line;
+import io.groupmembership.e2e.kubernetes.WriterPods.Line;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class WhileLeaderPodsIT {
     private final Kubernetes kubernetes = Kubernetes.get();
     private final SystemDeployment operator = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("while-leader");
-    private Writers writers;
+    private WriterPods writers;
 
     @BeforeAll
     void threeWriters() {
@@ -51,8 +51,8 @@ class WhileLeaderPodsIT {
         namespace.apply(Manifests.cluster(
                 "demo", 1, "env: [{name: GM_NODE_TIMEOUT, value: 1s}, {name: GM_TICK, value: 250ms}]"));
         namespace.awaitReady("demo", 1);
-        namespace.apply(Manifests.groupWithService(Writers.GROUP, "demo"));
-        writers = new Writers(namespace);
+        namespace.apply(Manifests.groupWithService(WriterPods.GROUP, "demo"));
+        writers = new WriterPods(namespace);
     }
 
     @AfterEach
@@ -80,7 +80,7 @@ class WhileLeaderPodsIT {
                 () -> namespace.endpoints("writers-members").equals(Set.of(next))
                         && namespace.endpoints("writers-leader").equals(Set.of(next)));
         namespace.await(
-                "the leader has the label", () -> labelled(Writers.GROUP).equals(List.of(next)));
+                "the leader has the label", () -> labelled(WriterPods.GROUP).equals(List.of(next)));
         assertThat(log(drained)).contains("the member no longer leads", "gm-launcher: stopped " + drained);
         assertThat(app(drained).getRestartCount()).as("it stands by").isZero();
         annotate(drained, "drain-");
@@ -142,7 +142,7 @@ class WhileLeaderPodsIT {
     void aTerminatingLeaderWorksDuringItsHookAndATerminatingStandbyNeverLeads() {
         Line before = awaitStandbys();
         String standby = namespace
-                .view("demo", Writers.GROUP)
+                .view("demo", WriterPods.GROUP)
                 .path("members")
                 .valueStream()
                 .filter(member -> !member.path("memberId").asText().equals(before.pod()))
@@ -155,7 +155,7 @@ class WhileLeaderPodsIT {
         // a standby runs no hook, and would be gone at once
         namespace.signal(standby, APP, "SIGSTOP");
         namespace.kubectl("delete", "pod", standby, before.pod(), "--grace-period=300", "--wait=false");
-        namespace.awaitMembers(Writers.GROUP, 5);
+        namespace.awaitMembers(WriterPods.GROUP, 5);
         assertWritesOn(before, Duration.ofSeconds(5));
 
         writers.kill(before.pod(), "-KILL $writer");
@@ -182,11 +182,14 @@ class WhileLeaderPodsIT {
 
     private void awaitRow(String end) {
         namespace.await("the group's row ends with " + end, () -> {
-            String table = namespace.kubectl("get", "groups", Writers.GROUP);
+            String table = namespace.kubectl("get", "groups", WriterPods.GROUP);
             boolean matches = table.strip().matches("(?s).* " + end);
             if (matches) {
                 System.out.println(table
-                        + namespace.group(Writers.GROUP).at("/status/message").asText());
+                        + namespace
+                                .group(WriterPods.GROUP)
+                                .at("/status/message")
+                                .asText());
             }
             return matches;
         });
@@ -255,7 +258,7 @@ class WhileLeaderPodsIT {
         // new pods, because a lease never gets shorter
         Line before = writers.last();
         namespace.kubectl("rollout", "restart", "deployment/writers");
-        namespace.kubectl("rollout", "status", "deployment/writers", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "deployment/writers", Namespace.TIMEOUT_OPTION);
         String leader = awaitStandbys().pod();
         assertThat(writers.since(before.token()).stream().map(Line::token).toList())
                 .isSorted();
@@ -274,11 +277,11 @@ class WhileLeaderPodsIT {
         namespace.kubectl(
                 "patch",
                 "gmg",
-                Writers.GROUP,
+                WriterPods.GROUP,
                 "--type=merge",
                 "-p",
                 "{\"spec\":{\"outlastSeconds\":100,\"preempt\":true}}");
-        String policy = "/v1/namespaces/" + namespace.name() + "/groups/" + Writers.GROUP + "/policy";
+        String policy = "/v1/namespaces/" + namespace.name() + "/groups/" + WriterPods.GROUP + "/policy";
         namespace.await(
                 "the policy is in force",
                 () -> namespace.get("demo", policy).path("preempt").asBoolean());
@@ -348,7 +351,7 @@ class WhileLeaderPodsIT {
     /** Waits until the leader's check passes, and the others can take over. Returns the leader's last line. */
     private Line awaitStandbys() {
         namespace.await("one writer and two standbys", () -> {
-            JsonNode view = namespace.view("demo", Writers.GROUP);
+            JsonNode view = namespace.view("demo", WriterPods.GROUP);
             List<Pod> pods = namespace.pods("app", "writers");
             return pods.size() == 3
                     && pods.stream().allMatch(Readiness::isPodReady)
@@ -375,7 +378,7 @@ class WhileLeaderPodsIT {
 
     private void heartbeat(String json) {
         namespace.kubectl(
-                "patch", "gmg", Writers.GROUP, "--type=merge", "-p", "{\"spec\":{\"heartbeat\":" + json + "}}");
+                "patch", "gmg", WriterPods.GROUP, "--type=merge", "-p", "{\"spec\":{\"heartbeat\":" + json + "}}");
     }
 
     private void tasks(String verb, String pod) {
@@ -459,7 +462,7 @@ class WhileLeaderPodsIT {
     void theSampleRunsOnceAndARestartedOperatorMovesItsLabel() throws IOException {
         namespace.apply(Files.readString(Kubernetes.HOME.resolve("deploy/samples/while-leader.yaml"))
                 .replace("image: busybox:1", "image: APPLICATION_IMAGE"));
-        namespace.kubectl("rollout", "status", "deployment/worker", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "deployment/worker", Namespace.TIMEOUT_OPTION);
         namespace.awaitMembers("jobs", 3);
         namespace.await(
                 "the label leads to the log",

@@ -69,7 +69,7 @@ class WorkloadsIT {
     }
 
     private void rollOut(String resource, String manifest) {
-        namespace.apply(manifest).kubectl("rollout", "status", resource, Namespace.TIMEOUT);
+        namespace.apply(manifest).kubectl("rollout", "status", resource, Namespace.TIMEOUT_OPTION);
     }
 
     private String serving(String group) {
@@ -169,7 +169,7 @@ class WorkloadsIT {
         namespace.await("the old pod serves again", () -> serving("set").equals("set-0"));
         namespace.apply(workload("StatefulSet", "set", 2, "true; " + SERVES, READY));
         namespace.kubectl("delete", "pod", "set-1");
-        namespace.kubectl("rollout", "status", "statefulset/set", Namespace.TIMEOUT);
+        namespace.kubectl("rollout", "status", "statefulset/set", Namespace.TIMEOUT_OPTION);
         assertThat(awaitServingOtherThan("set", "set-0")).isEqualTo("set-1");
     }
 
@@ -241,7 +241,7 @@ class WorkloadsIT {
         """.formatted(port, port, port + 1));
         }
 
-        namespace.kubectl("wait", "--for=condition=Ready", "pod/host-7217", "pod/host-7317", Namespace.TIMEOUT);
+        namespace.kubectl("wait", "--for=condition=Ready", "pod/host-7217", "pod/host-7317", Namespace.TIMEOUT_OPTION);
 
         assertThat(namespace.kubectl(
                         "exec", "host-7317", "-c", "app", "--", "wget", "-qO-", "http://127.0.0.1:7317/v1/self"))

@@ -56,6 +56,6 @@ record Workstation(Path kubectl, Path kubeconfig) {
                 "KUBECONFIG=" + kubeconfig,
                 Kubernetes.HOME.resolve("gm").toString()));
         command.addAll(List.of(arguments));
-        return Kubernetes.run(Namespace.PATIENCE, command.toArray(String[]::new));
+        return Kubernetes.run(Namespace.TIMEOUT, command.toArray(String[]::new));
     }
 }

@@ -17,10 +17,10 @@ final class Backlog {
     private Backlog() {}
 
     /** Writes until the running nodes have purged the present end of the log; false if other faults prevent that. */
-    static boolean outrun(Rig rig) throws InterruptedException {
-        Caller caller = new Caller(rig::apis, new SplittableRandom());
-        long deadlineNanos = System.nanoTime() + Rig.WHOLE_LIMIT.toNanos();
-        Optional<RigNode> leader = write(caller, 1) ? rig.leader() : Optional.empty();
+    static boolean outrun(ChaosCluster rig) throws InterruptedException {
+        RequestSender caller = new RequestSender(rig::apis, new SplittableRandom());
+        long deadlineNanos = System.nanoTime() + ChaosCluster.REPAIR_TIMEOUT.toNanos();
+        Optional<ChaosNode> leader = write(caller, 1) ? rig.leader() : Optional.empty();
         if (leader.isEmpty()) {
             return false;
         }
@@ -39,9 +39,9 @@ final class Backlog {
         }
     }
 
-    private static boolean write(Caller caller, int bytes) throws InterruptedException {
-        if (caller.persist("PUT", KEY, new byte[bytes], OCTETS) instanceof Caller.Outcome.Answered answer) {
-            KeyClient.expect(answer, 200, 201);
+    private static boolean write(RequestSender caller, int bytes) throws InterruptedException {
+        if (caller.persist("PUT", KEY, new byte[bytes], OCTETS) instanceof RequestSender.Outcome.Answered answer) {
+            KeyWorkloadClient.expect(answer, 200, 201);
             return true;
         }
         return false;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.AgedState;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.e2e.processes.Listener;
-import io.groupmembership.e2e.processes.NodeStrain;
+import io.groupmembership.e2e.processes.NodeMemoryUsage;
 import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The cluster is old and nearly full, and its nodes have the memory of a default pod. That must suffice, and nothing
  * of that state may be lost.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Isolated
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc", "go"})
@@ -52,20 +52,20 @@ class ChaosIT {
     private static final Duration MEMBERS = SOAK.isZero() ? Duration.ofSeconds(60) : SOAK.dividedBy(5);
 
     /** A history is judged when it is over, so a long run has several. */
-    private static final Duration LONGEST = Duration.ofMinutes(6);
+    private static final Duration MAX_DURATION = Duration.ofMinutes(6);
 
     /** Of the store; the clients need the rest. */
     private static final double FILLED = 0.98;
 
-    private static final List<GapJudge.Verdict> GAPS = new ArrayList<>();
+    private static final List<GapClassifier.Verdict> GAPS = new ArrayList<>();
 
     @TempDir
     static Path directory;
 
-    private static Rig rig;
-    private static Judge judge;
+    private static ChaosCluster rig;
+    private static LinearizabilityChecker judge;
     private static List<Candidates> groups;
-    private static NodeStrain strain;
+    private static NodeMemoryUsage strain;
     private static AgedState aged;
 
     /** Where the aged members answer. */
@@ -74,12 +74,12 @@ class ChaosIT {
 
     @BeforeAll
     static void start() throws Exception {
-        judge = Judge.build();
-        rig = Rig.startAsPods(directory);
+        judge = LinearizabilityChecker.build();
+        rig = ChaosCluster.startAsPods(directory);
         strain = rig.watchStrain();
         site = new Listener(InetAddress.getByName(rig.network.here()), 0);
         aged = new AgedState(rig, site.address()).age(1).fill(FILLED);
-        await("a new node needs a snapshot").atMost(Rig.WHOLE_LIMIT).until(() -> {
+        await("a new node needs a snapshot").atMost(ChaosCluster.REPAIR_TIMEOUT).until(() -> {
             aged.rewrite();
             return rig.hasPurged(0);
         });
@@ -91,7 +91,7 @@ class ChaosIT {
 
     @AfterAll
     static void printGaps() {
-        System.out.println(GapWatch.table(GAPS));
+        System.out.println(GapRecorder.table(GAPS));
     }
 
     private static long seed() {
@@ -105,7 +105,7 @@ class ChaosIT {
     }
 
     private static Stream<Duration> partsOf(Duration time) {
-        long parts = Math.ceilDiv(time.toMillis(), LONGEST.toMillis());
+        long parts = Math.ceilDiv(time.toMillis(), MAX_DURATION.toMillis());
         return Stream.generate(() -> time.dividedBy(parts)).limit(parts);
     }
 
@@ -149,8 +149,8 @@ class ChaosIT {
     @Test
     void readsWithoutABarrierAreFoundOut() throws Exception {
         // given
-        Duration limit = Duration.ofMinutes(3);
-        long endNanos = System.nanoTime() + limit.toNanos();
+        Duration timeout = Duration.ofMinutes(3);
+        long endNanos = System.nanoTime() + timeout.toNanos();
 
         // when
         ChaosRun.Report report;

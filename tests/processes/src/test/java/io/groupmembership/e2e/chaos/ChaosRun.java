@@ -32,7 +32,7 @@ final class ChaosRun {
 
     private static final AtomicInteger RUNS = new AtomicInteger();
 
-    private final Rig rig;
+    private final ChaosCluster rig;
     private final List<Candidates> groups;
     private final List<Fault> faults;
     private final long seed;
@@ -41,12 +41,17 @@ final class ChaosRun {
     private final Queue<String> surprises = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
 
-    ChaosRun(Rig rig, List<Candidates> groups, List<Fault> faults, long seed) {
+    ChaosRun(ChaosCluster rig, List<Candidates> groups, List<Fault> faults, long seed) {
         this(rig, groups, faults, seed, "", REST);
     }
 
     private ChaosRun(
-            Rig rig, List<Candidates> groups, List<Fault> faults, long seed, String readOptions, Duration rest) {
+            ChaosCluster rig,
+            List<Candidates> groups,
+            List<Fault> faults,
+            long seed,
+            String readOptions,
+            Duration rest) {
         this.rig = rig;
         this.groups = groups;
         this.faults = faults;
@@ -56,7 +61,7 @@ final class ChaosRun {
     }
 
     /** The planted fault: clients take what any node has for the truth. */
-    static ChaosRun withoutBarriers(Rig rig, List<Candidates> groups, List<Fault> faults, long seed) {
+    static ChaosRun withoutBarriers(ChaosCluster rig, List<Candidates> groups, List<Fault> faults, long seed) {
         return new ChaosRun(rig, groups, faults, seed, "?consistency=stale", SHORT_REST);
     }
 
@@ -72,7 +77,7 @@ final class ChaosRun {
             int handovers,
             List<String> violations,
             Duration longestWithoutAWrite,
-            List<GapJudge.Verdict> gaps) {
+            List<GapClassifier.Verdict> gaps) {
         static final String HEAD =
                 "| faults | seed | minutes | strikes | operations | unknown | changes watched | handovers | violations | longest without a write | longest without work |";
 
@@ -99,24 +104,24 @@ final class ChaosRun {
         }
     }
 
-    Report run(Path directory, Judge judge, Duration time) throws IOException, InterruptedException {
+    Report run(Path directory, LinearizabilityChecker judge, Duration time) throws IOException, InterruptedException {
         long beginNanos = System.nanoTime();
         WatchedViews views =
-                WatchedViews.of(rig.usual().stream().map(RigNode::api).toList());
+                WatchedViews.of(rig.usual().stream().map(ChaosNode::api).toList());
         Path file = directory.resolve("history-" + seed + ".json");
         History history = new History(file);
         List<LeadCheck> leads = new ArrayList<>();
         for (Candidates group : groups) {
             leads.add(LeadCheck.begin(group, policy(), seed + leads.size()));
         }
-        List<GapWatch> gaps = leads.stream().map(LeadCheck::gaps).toList();
+        List<GapRecorder> gaps = leads.stream().map(LeadCheck::gaps).toList();
         Nemesis nemesis = new Nemesis(rig, faults, gaps, seed);
         List<String> violations = new ArrayList<>();
         try (history) {
             underFaults(nemesis, leads, history, time);
             leads.forEach(lead -> violations.addAll(lead.finish()));
             await("all streams come to the same end")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> views.behind().isEmpty());
         } finally {
             views.end();
@@ -127,7 +132,7 @@ final class ChaosRun {
         violations.addAll(surprises);
         violations.addAll(nemesis.standstills());
         violations.addAll(views.violations());
-        Judge.Verdict verdict = judge.of(file);
+        LinearizabilityChecker.Verdict verdict = judge.of(file);
         if (!verdict.linearizable()) {
             violations.add(verdict.words());
         }
@@ -169,7 +174,7 @@ final class ChaosRun {
                 lead.awaitStop();
             }
             for (Thread client : clients) {
-                if (!client.join(Nodes.LIMIT)) {
+                if (!client.join(Nodes.TIMEOUT)) {
                     surprises.add(client.getName() + " has no answer");
                 }
             }
@@ -180,17 +185,17 @@ final class ChaosRun {
         SplittableRandom random = new SplittableRandom(~seed);
         // the judge expects new keys and groups, but -Dgm.seed gives all runs on a rig the same seed
         String name = "s" + seed + "-" + RUNS.incrementAndGet();
-        List<Client> clients = new ArrayList<>();
+        List<WorkloadClient> clients = new ArrayList<>();
         for (int i = 0; i < KEY_CLIENTS; i++) {
-            Caller caller = new Caller(rig::apis, random.split());
-            clients.add(new KeyClient(i, name, history, caller, random.split(), readOptions));
+            RequestSender caller = new RequestSender(rig::apis, random.split());
+            clients.add(new KeyWorkloadClient(i, name, history, caller, random.split(), readOptions));
         }
         for (int i = KEY_CLIENTS; i < KEY_CLIENTS + GROUP_CLIENTS; i++) {
-            Caller caller = new Caller(rig::apis, random.split());
-            clients.add(new GroupClient(i, name, history, caller, random.split(), memberAddress));
+            RequestSender caller = new RequestSender(rig::apis, random.split());
+            clients.add(new GroupWorkloadClient(i, name, history, caller, random.split(), memberAddress));
         }
         List<Thread> threads = new ArrayList<>();
-        for (Client client : clients) {
+        for (WorkloadClient client : clients) {
             threads.add(Thread.ofVirtual()
                     .name(client.getClass().getSimpleName() + " " + threads.size())
                     .start(() -> work(client)));
@@ -198,7 +203,7 @@ final class ChaosRun {
         return threads;
     }
 
-    private void work(Client client) {
+    private void work(WorkloadClient client) {
         try {
             while (!stopping) {
                 client.next();

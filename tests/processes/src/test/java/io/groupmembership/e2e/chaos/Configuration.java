@@ -14,10 +14,10 @@ final class Configuration {
     private Configuration() {}
 
     /** Takes the next step to a configuration of these nodes; returns which, empty where it is reached. */
-    static Optional<String> step(RigNode leader, List<RigNode> members) throws IOException, InterruptedException {
+    static Optional<String> step(ChaosNode leader, List<ChaosNode> members) throws IOException, InterruptedException {
         JsonNode state = leader.raft();
         Map<String, Map<String, String>> now = of(state);
-        for (RigNode member : members) {
+        for (ChaosNode member : members) {
             Map<String, String> peer = member.peer(member.raft().path("peerId").asText());
             if (!peer.equals(now.get(member.nodeId))) {
                 Map<String, Map<String, String>> next = new LinkedHashMap<>(now);
@@ -53,7 +53,7 @@ final class Configuration {
     }
 
     /** Asks the leader for another configuration; answered when it is in force. */
-    static Answer change(RigNode leader, Map<String, Map<String, String>> now, Map<String, Map<String, String>> next)
+    static Answer change(ChaosNode leader, Map<String, Map<String, String>> now, Map<String, Map<String, String>> next)
             throws IOException, InterruptedException {
         List<String> expected = now.values().stream()
                 .map(peer -> Objects.requireNonNull(peer.get("peerId")))
@@ -63,7 +63,7 @@ final class Configuration {
     }
 
     /** Has another node lead. */
-    static Answer transfer(RigNode leader, RigNode to) throws IOException, InterruptedException {
+    static Answer transfer(ChaosNode leader, ChaosNode to) throws IOException, InterruptedException {
         return leader.admin().post("/v1/raft/leader", Map.of("nodeId", to.nodeId));
     }
 }

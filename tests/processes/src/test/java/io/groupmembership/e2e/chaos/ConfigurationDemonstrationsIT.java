@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,11 +25,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go, one at a time. {@code docs/internals/demonstrations.md} shows the same by hand. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc"})
 class ConfigurationDemonstrationsIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int FIVE = 5;
 
     /** Far beyond every timeout of Raft: who has it writes nothing while a test runs. */
@@ -38,34 +38,34 @@ class ConfigurationDemonstrationsIT {
     @TempDir
     static Path directory;
 
-    private static Rig rig;
+    private static ChaosCluster rig;
 
     @BeforeAll
     static void start() throws Exception {
-        rig = Rig.start(directory);
+        rig = ChaosCluster.start(directory);
     }
 
     @AfterEach
     void makeWhole() throws Exception {
-        rig.makeWhole();
+        rig.repairAll();
     }
 
-    private static List<RigNode> first(int count) {
+    private static List<ChaosNode> first(int count) {
         return List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4), rig.node(5))
                 .subList(0, count);
     }
 
-    private static List<NodeApi> apis(List<RigNode> nodes) {
-        return nodes.stream().map(RigNode::api).toList();
+    private static List<NodeApi> apis(List<ChaosNode> nodes) {
+        return nodes.stream().map(ChaosNode::api).toList();
     }
 
     /** Until these nodes know a configuration of so many peers, which replaces one of so many, 0 for none. */
-    private static void awaitConfiguration(List<RigNode> nodes, int peers, int oldPeers) {
-        await().atMost(Nodes.LIMIT)
+    private static void awaitConfiguration(List<ChaosNode> nodes, int peers, int oldPeers) {
+        await().atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> {
                     Map<String, List<Integer>> known = new LinkedHashMap<>();
-                    for (RigNode node : nodes) {
+                    for (ChaosNode node : nodes) {
                         JsonNode state = node.raft();
                         known.put(
                                 node.nodeId,
@@ -82,23 +82,23 @@ class ConfigurationDemonstrationsIT {
     @Test
     void keysArePutAndReadWithoutAnErrorWhileThreeNodesBecomeFiveAndFiveBecomeThree() throws Exception {
         // given
-        KeyStream stream = KeyStream.start("scale", apis(rig.usual()));
+        ReadAfterWriteWorkload stream = ReadAfterWriteWorkload.start("scale", apis(rig.usual()));
         stream.awaitMore(50);
 
         // when
-        assertThat(rig.bringIn(first(FIVE), LIMIT)).isEmpty();
+        assertThat(rig.bringIn(first(FIVE), TIMEOUT)).isEmpty();
         awaitConfiguration(first(FIVE), FIVE, 0);
         stream.awaitMore(50);
         assertThat(stream.missingOn(rig.node(FIVE).api())).isEmpty();
-        assertThat(rig.bringIn(rig.usual(), LIMIT)).isEmpty();
-        awaitConfiguration(rig.usual(), Rig.NODES, 0);
+        assertThat(rig.bringIn(rig.usual(), TIMEOUT)).isEmpty();
+        awaitConfiguration(rig.usual(), ChaosCluster.NODES, 0);
         stream.awaitMore(50);
         stream.stop();
 
         // then
         System.out.println("3 to 5 to 3 nodes: " + stream);
         assertThat(stream.surprises()).isEmpty();
-        for (RigNode node : rig.usual()) {
+        for (ChaosNode node : rig.usual()) {
             assertThat(stream.missingOn(node.api())).isEmpty();
         }
     }
@@ -108,44 +108,44 @@ class ConfigurationDemonstrationsIT {
     @Test
     void aChangeWhoseLeaderDiesInTheMiddleIsCompletedByTheSameRequest() throws Exception {
         // given three nodes, and two that are to come in
-        RigNode leader = rig.leader().orElseThrow();
-        List<RigNode> others =
+        ChaosNode leader = rig.leader().orElseThrow();
+        List<ChaosNode> others =
                 rig.usual().stream().filter(node -> node != leader).toList();
-        List<RigNode> joiners = List.of(rig.node(4), rig.node(5));
-        for (RigNode joiner : joiners) {
+        List<ChaosNode> joiners = List.of(rig.node(4), rig.node(5));
+        for (ChaosNode joiner : joiners) {
             rig.start(joiner);
-            assertThat(rig.form(joiner, false, Rig.WHOLE_LIMIT)).isTrue();
+            assertThat(rig.form(joiner, false, ChaosCluster.REPAIR_TIMEOUT)).isTrue();
         }
-        TermWatch terms = TermWatch.of(first(FIVE));
+        TermPoller terms = TermPoller.of(first(FIVE));
         WrittenKeys written = WrittenKeys.put(leader.api(), "change", 20);
         Map<String, Map<String, String>> three = Configuration.of(leader.raft());
         Map<String, Map<String, String>> five = with(three, joiners);
 
         // when the change begins, and the other two of the three agree to nothing any more
-        for (RigNode other : others) {
+        for (ChaosNode other : others) {
             rig.slowDisk(other, STUCK);
         }
         Thread change = begin(leader, three, five);
-        List<RigNode> informed = List.of(leader, joiners.getFirst());
-        awaitConfiguration(informed, 4, Rig.NODES);
+        List<ChaosNode> informed = List.of(leader, joiners.getFirst());
+        awaitConfiguration(informed, 4, ChaosCluster.NODES);
 
         // and the leader dies, and comes back on one side with the joiners, and the other two on the other
         rig.kill(leader);
         others.forEach(rig::kill);
-        change.join(LIMIT);
-        for (RigNode other : others) {
+        change.join(TIMEOUT);
+        for (ChaosNode other : others) {
             rig.slowDisk(other, Duration.ZERO);
-            for (RigNode there : List.of(leader, joiners.getFirst(), joiners.getLast())) {
+            for (ChaosNode there : List.of(leader, joiners.getFirst(), joiners.getLast())) {
                 rig.network.part(other.place, there.place);
             }
         }
-        for (RigNode node : rig.usual()) {
+        for (ChaosNode node : rig.usual()) {
             rig.start(node);
         }
 
         // then the old majority goes on, and the side that knows of the change does not
         await("a write on the side of the old majority")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> others.getFirst()
                                 .api()
@@ -158,34 +158,34 @@ class ConfigurationDemonstrationsIT {
         // when all hear each other, and the same is asked for again
         rig.network.heal();
         await("the change")
-                .atMost(LIMIT)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> {
-                    Optional<RigNode> now = rig.leader();
+                    Optional<ChaosNode> now = rig.leader();
                     return now.isPresent()
                             && Configuration.change(now.get(), three, five).status() == 200;
                 });
 
         // then
         awaitConfiguration(first(FIVE), FIVE, 0);
-        for (RigNode node : first(FIVE)) {
+        for (ChaosNode node : first(FIVE)) {
             written.assertAllOn(node.api());
         }
         assertThat(terms.leaders().values())
                 .allSatisfy(leaders -> assertThat(leaders).hasSize(1));
     }
 
-    private static Map<String, Map<String, String>> with(Map<String, Map<String, String>> now, List<RigNode> joiners)
+    private static Map<String, Map<String, String>> with(Map<String, Map<String, String>> now, List<ChaosNode> joiners)
             throws IOException, InterruptedException {
         Map<String, Map<String, String>> next = new LinkedHashMap<>(now);
-        for (RigNode joiner : joiners) {
+        for (ChaosNode joiner : joiners) {
             next.put(joiner.nodeId, joiner.peer(joiner.raft().path("peerId").asText()));
         }
         return next;
     }
 
     private static Thread begin(
-            RigNode leader, Map<String, Map<String, String>> now, Map<String, Map<String, String>> next) {
+            ChaosNode leader, Map<String, Map<String, String>> now, Map<String, Map<String, String>> next) {
         return Thread.ofVirtual().name("change").start(() -> {
             try {
                 System.out.println("the change was answered: " + Configuration.change(leader, now, next));
@@ -202,24 +202,24 @@ class ConfigurationDemonstrationsIT {
     @Test
     void aRemovedNodeThatComesBackDisturbsNobodyAndAnswersNothingStale() throws Exception {
         // given a node that was away while it was removed: as its volume has it, it is one of four
-        RigNode removed = rig.node(4);
-        assertThat(rig.bringIn(first(4), LIMIT)).isEmpty();
+        ChaosNode removed = rig.node(4);
+        assertThat(rig.bringIn(first(4), TIMEOUT)).isEmpty();
         awaitConfiguration(first(4), 4, 0);
         String key = WrittenKeys.path("removed");
         assertThat(rig.node(1).api().putText(key, "old").status()).isEqualTo(201);
         assertThat(removed.api().get(key).text()).isEqualTo("old");
         rig.kill(removed);
-        assertThat(rig.bringIn(rig.usual(), LIMIT)).isEmpty();
+        assertThat(rig.bringIn(rig.usual(), TIMEOUT)).isEmpty();
         assertThat(rig.node(1).api().putText(key, "new").status()).isEqualTo(200);
         RaftStates before = RaftStates.awaitAgreement(rig.usual());
-        RigNode leader = rig.usual().stream()
+        ChaosNode leader = rig.usual().stream()
                 .filter(node -> node.nodeId.equals(before.leader()))
                 .findFirst()
                 .orElseThrow();
 
         // when it is back, and hears all but the leader, who would tell it
         rig.network.part(removed.place, leader.place);
-        KeyStream stream = KeyStream.start("removed-stream", apis(rig.usual()));
+        ReadAfterWriteWorkload stream = ReadAfterWriteWorkload.start("removed-stream", apis(rig.usual()));
         removed.start();
         RaftStates.await("it stands for election", List.of(removed), states -> {
             JsonNode state = states.byNode().get(removed.nodeId);
@@ -229,7 +229,7 @@ class ConfigurationDemonstrationsIT {
         // then
         awaitConfiguration(List.of(removed), 4, 0);
         Answer read = await("it serves clients")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreException(ConnectException.class)
                 .until(() -> removed.api().get(key), answer -> true);
         assertThat(read.status()).as("%s", read).isEqualTo(503);
@@ -241,7 +241,7 @@ class ConfigurationDemonstrationsIT {
         rig.network.heal();
 
         // then it is told to go, and ends
-        await("its end").atMost(Nodes.LIMIT).until(() -> !removed.isRunning());
+        await("its end").atMost(Nodes.TIMEOUT).until(() -> !removed.isRunning());
         assertThat(removed.lastWords()).containsAnyOf("the Raft division closed", "the Raft server shut down");
         stream.awaitMore(50);
         assertUndisturbed(before);

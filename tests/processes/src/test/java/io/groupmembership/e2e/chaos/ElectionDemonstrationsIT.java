@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,46 +24,46 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who leads, and who can't. {@code docs/internals/demonstrations.md} shows the same by hand. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc"})
 class ElectionDemonstrationsIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ROUNDS = Boolean.getBoolean("gm.soak") ? 3 : 1;
 
     @TempDir
     static Path directory;
 
-    private static Rig rig;
+    private static ChaosCluster rig;
 
     @BeforeAll
     static void start() throws Exception {
-        rig = Rig.start(directory);
+        rig = ChaosCluster.start(directory);
     }
 
     @AfterEach
     void makeWhole() throws Exception {
-        rig.makeWhole();
+        rig.repairAll();
     }
 
-    private static RigNode named(String nodeId) {
+    private static ChaosNode named(String nodeId) {
         return rig.running().stream()
                 .filter(node -> node.nodeId.equals(nodeId))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static List<RigNode> without(RigNode one) {
+    private static List<ChaosNode> without(ChaosNode one) {
         return rig.running().stream().filter(node -> node != one).toList();
     }
 
-    private static void cutOff(RigNode one) throws IOException, InterruptedException {
-        for (RigNode other : without(one)) {
+    private static void cutOff(ChaosNode one) throws IOException, InterruptedException {
+        for (ChaosNode other : without(one)) {
             rig.network.part(one.place, other.place);
         }
     }
 
-    private static JsonNode lastEntry(RigNode node) throws IOException, InterruptedException {
+    private static JsonNode lastEntry(ChaosNode node) throws IOException, InterruptedException {
         return node.raft().path("lastLogIndex");
     }
 
@@ -76,8 +76,8 @@ class ElectionDemonstrationsIT {
 
     @Test
     void fiveNodesElectOneLeaderAndAgreeOnItAndItsTerm() throws Exception {
-        List<RigNode> five = List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4), rig.node(5));
-        assertThat(rig.bringIn(five, LIMIT)).isEmpty();
+        List<ChaosNode> five = List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4), rig.node(5));
+        assertThat(rig.bringIn(five, TIMEOUT)).isEmpty();
 
         assertTheOthersElectOneAndTheOldOneFollows();
     }
@@ -86,7 +86,7 @@ class ElectionDemonstrationsIT {
         // given
         int all = rig.running().size();
         RaftStates before = RaftStates.awaitAgreement(rig.running());
-        RigNode old = named(before.leader());
+        ChaosNode old = named(before.leader());
 
         // when
         rig.kill(old);
@@ -117,30 +117,30 @@ class ElectionDemonstrationsIT {
     private enum Loss {
         KILLED {
             @Override
-            void of(RigNode leader) {
+            void of(ChaosNode leader) {
                 rig.kill(leader);
             }
         },
         CUT_OFF {
             @Override
-            void of(RigNode leader) throws IOException, InterruptedException {
+            void of(ChaosNode leader) throws IOException, InterruptedException {
                 cutOff(leader);
             }
         },
         PAUSED {
             @Override
-            void of(RigNode leader) throws IOException, InterruptedException {
+            void of(ChaosNode leader) throws IOException, InterruptedException {
                 leader.pause();
             }
         };
 
-        abstract void of(RigNode leader) throws IOException, InterruptedException;
+        abstract void of(ChaosNode leader) throws IOException, InterruptedException;
     }
 
     @Test
     void noTermHasTwoLeadersWhateverTakesTheLeaderAway() throws Exception {
         // given
-        TermWatch watch = TermWatch.of(rig.usual());
+        TermPoller watch = TermPoller.of(rig.usual());
 
         // when
         int elections = 0;
@@ -148,7 +148,7 @@ class ElectionDemonstrationsIT {
             for (Loss loss : Loss.values()) {
                 RaftStates before = RaftStates.awaitAgreement(rig.usual());
                 watch.awaitLeaderSince(before.term());
-                RigNode leader = named(before.leader());
+                ChaosNode leader = named(before.leader());
                 loss.of(leader);
                 RaftStates after = RaftStates.awaitAgreement(
                         rig.usual().stream().filter(node -> node != leader).toList());
@@ -175,7 +175,7 @@ class ElectionDemonstrationsIT {
         for (int round = 1; round <= ROUNDS; round++) {
             // given
             RaftStates before = RaftStates.awaitAgreement(rig.usual());
-            RigNode leader = named(before.leader());
+            ChaosNode leader = named(before.leader());
             String key = WrittenKeys.path("crash/" + round);
             assertThat(leader.api().putText(key, "before").status()).isEqualTo(201);
             NodeApi other = without(leader).getFirst().api();
@@ -184,7 +184,7 @@ class ElectionDemonstrationsIT {
             long beginNanos = System.nanoTime();
             rig.kill(leader);
             await("a write is accepted")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> other.putText(key, "after").status() == 200);
             millis.add(Duration.ofNanos(System.nanoTime() - beginNanos).toMillis());
@@ -206,13 +206,13 @@ class ElectionDemonstrationsIT {
         for (int round = 1; round <= ROUNDS; round++) {
             // given
             RaftStates before = RaftStates.awaitAgreement(rig.usual());
-            RigNode leader = named(before.leader());
-            RigNode stale = without(leader).getFirst();
-            RigNode fresh = without(leader).getLast();
+            ChaosNode leader = named(before.leader());
+            ChaosNode stale = without(leader).getFirst();
+            ChaosNode fresh = without(leader).getLast();
             cutOff(stale);
             WrittenKeys written = WrittenKeys.put(leader.api(), "stale/" + round, 20);
             await("its log ends before the others' does, and it stands for election")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> stale.raft().path("role").asText().equals("candidate")
                             && lastEntry(stale).asLong() < lastEntry(fresh).asLong());
 
@@ -226,7 +226,7 @@ class ElectionDemonstrationsIT {
             // when there are two nodes left, and it is one of them
             rig.kill(leader);
             JsonNode end = lastEntry(stale);
-            TermWatch watch = TermWatch.of(List.of(stale, fresh));
+            TermPoller watch = TermPoller.of(List.of(stale, fresh));
             rig.network.heal();
             RaftStates elected = RaftStates.awaitAgreement(List.of(stale, fresh));
 
@@ -240,7 +240,7 @@ class ElectionDemonstrationsIT {
             // when it has caught up
             written.assertAllOn(stale.api());
             await("it is made the leader")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> Configuration.transfer(fresh, stale).status() < 300);
 
             // then

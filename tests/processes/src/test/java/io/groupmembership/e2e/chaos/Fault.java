@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** What is done to a rig. {@link Rig#makeWhole} ends all of it. */
+/** What is done to a rig. {@link ChaosCluster#repairAll} ends all of it. */
 enum Fault {
     /** kill -9 of one node, of the leader as often as of another. */
     KILL {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.kill(node);
             return node.nodeId;
         }
@@ -23,8 +23,8 @@ enum Fault {
     /** kill -9 of two, or of all, so that nobody has a majority. */
     KILL_MAJORITY {
         @Override
-        String strike(Rig rig, SplittableRandom random) {
-            List<RigNode> nodes = some(rig, 2 + random.nextInt(2), random);
+        String strike(ChaosCluster rig, SplittableRandom random) {
+            List<ChaosNode> nodes = some(rig, 2 + random.nextInt(2), random);
             nodes.forEach(rig::kill);
             return names(nodes);
         }
@@ -33,9 +33,9 @@ enum Fault {
     /** SIGSTOP; they go on where they were. */
     PAUSE {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            List<RigNode> nodes = random.nextInt(3) > 0 ? List.of(oneOrLeader(rig, random)) : some(rig, 2, random);
-            for (RigNode node : nodes) {
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> nodes = random.nextInt(3) > 0 ? List.of(oneOrLeader(rig, random)) : some(rig, 2, random);
+            for (ChaosNode node : nodes) {
                 node.pause();
             }
             return names(nodes);
@@ -45,8 +45,8 @@ enum Fault {
     /** Two parts that don't hear each other; clients hear all. */
     PARTITION {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            List<RigNode> side = some(rig, 1, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> side = some(rig, 1, random);
             return apart(rig, side);
         }
     },
@@ -54,7 +54,7 @@ enum Fault {
     /** The leader is cut off from the other nodes, and clients still ask it. */
     LEADER_CUT_OFF {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
             return apart(rig, List.of(rig.leader().orElse(rig.node(1))));
         }
     },
@@ -62,10 +62,10 @@ enum Fault {
     /** One node is not heard by another, or by all others, and hears them. */
     ONE_WAY {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode mute = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode mute = oneOrLeader(rig, random);
             boolean fully = random.nextBoolean();
-            for (RigNode other : rig.running()) {
+            for (ChaosNode other : rig.running()) {
                 if (other != mute) {
                     rig.network.cut(mute.place, other.place);
                     if (!fully) {
@@ -80,10 +80,10 @@ enum Fault {
     /** Up to a third of what nodes send to each other. */
     LOSS {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
             double share = random.nextDouble(0.02, 0.33);
-            for (RigNode from : rig.running()) {
-                for (RigNode to : rig.running()) {
+            for (ChaosNode from : rig.running()) {
+                for (ChaosNode to : rig.running()) {
                     if (from != to) {
                         rig.network.lose(from.place, to.place, share);
                     }
@@ -96,8 +96,8 @@ enum Fault {
     /** The time of day of one node is set, by up to an hour. */
     CLOCK {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             Duration ahead = Duration.ofSeconds(random.nextLong(-3600, 3600));
             rig.setClock(node, ahead);
             return node.nodeId + " by " + ahead;
@@ -107,8 +107,8 @@ enum Fault {
     /** No space left: for a node that runs, or for one that starts. */
     FULL_DISK {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.fillDisk(node);
             if (random.nextBoolean()) {
                 return node.nodeId;
@@ -122,8 +122,8 @@ enum Fault {
     /** fsync fails. */
     FAILING_DISK {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.failDisk(node);
             return node.nodeId;
         }
@@ -132,8 +132,8 @@ enum Fault {
     /** fsync takes up to a second longer. */
     SLOW_DISK {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             Duration longer = Duration.ofMillis(random.nextLong(50, 1_000));
             rig.slowDisk(node, longer);
             return node.nodeId + " by " + longer.toMillis() + " ms";
@@ -143,8 +143,8 @@ enum Fault {
     /** fsync does not return. */
     HANGING_DISK {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.hangDisk(node);
             return node.nodeId;
         }
@@ -153,11 +153,11 @@ enum Fault {
     /** All connections of one node, or about half of them, die without a reset. */
     SILENT_CONNECTIONS {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             boolean all = random.nextBoolean();
             SplittableRandom each = random.split();
-            for (Links.Connection connection : rig.links.connections(node.place)) {
+            for (LinkFaults.Connection connection : rig.links.connections(node.place)) {
                 if (all || each.nextBoolean()) {
                     rig.links.silence(connection);
                 }
@@ -169,8 +169,8 @@ enum Fault {
     /** A round trip between one node and the others takes up to 150 ms. */
     FAR_NODE {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             Duration roundTrip = Duration.ofMillis(random.nextLong(50, 151));
             rig.links.moveAway(node.place, roundTrip);
             return node.nodeId + " by " + roundTrip.toMillis() + " ms";
@@ -180,8 +180,8 @@ enum Fault {
     /** The machine of one node, or those of all at once, lose power, and what was not synced. */
     POWER_LOSS {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            List<RigNode> nodes = random.nextInt(3) > 0 ? List.of(oneOrLeader(rig, random)) : rig.usual();
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> nodes = random.nextInt(3) > 0 ? List.of(oneOrLeader(rig, random)) : rig.usual();
             rig.losePower(nodes);
             return names(nodes);
         }
@@ -190,8 +190,8 @@ enum Fault {
     /** A node ends, its volume is lost, and it comes in as a new peer. */
     WIPE {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.kill(node);
             node.wipe();
             rig.start(node);
@@ -202,9 +202,9 @@ enum Fault {
     /** From three to five nodes, and back. */
     SCALE {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws InterruptedException {
-            List<RigNode> five = new ArrayList<>();
-            for (int place = 1; place <= Rig.PLACES; place++) {
+        String strike(ChaosCluster rig, SplittableRandom random) throws InterruptedException {
+            List<ChaosNode> five = new ArrayList<>();
+            for (int place = 1; place <= ChaosCluster.PLACES; place++) {
                 five.add(rig.node(place));
             }
             return rig.bringIn(five, Duration.ofSeconds(15)).orElse("five nodes");
@@ -214,9 +214,9 @@ enum Fault {
     /** Another node is made the leader. */
     TRANSFER {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException {
-            Optional<RigNode> leader = rig.leader();
-            RigNode to = some(rig, 1, random).getFirst();
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            Optional<ChaosNode> leader = rig.leader();
+            ChaosNode to = some(rig, 1, random).getFirst();
             return leader.isPresent()
                     ? to.nodeId + " " + Configuration.transfer(leader.get(), to).status()
                     : "nobody leads";
@@ -226,15 +226,15 @@ enum Fault {
     /** A node is down until the others have purged the entries that it lacks. */
     LEFT_BEHIND {
         @Override
-        String strike(Rig rig, SplittableRandom random) throws InterruptedException {
-            RigNode node = oneOrLeader(rig, random);
+        String strike(ChaosCluster rig, SplittableRandom random) throws InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
             rig.kill(node);
             return node.nodeId + (Backlog.outrun(rig) ? "" : ", but writes have stopped");
         }
     };
 
     /** Begins it; returns what was drawn. */
-    abstract String strike(Rig rig, SplittableRandom random) throws IOException, InterruptedException;
+    abstract String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException;
 
     /** Whether writes must go on while this is the only fault. */
     boolean leavesAMajority() {
@@ -251,22 +251,22 @@ enum Fault {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private static RigNode oneOrLeader(Rig rig, SplittableRandom random) throws InterruptedException {
-        RigNode any = some(rig, 1, random).getFirst();
+    private static ChaosNode oneOrLeader(ChaosCluster rig, SplittableRandom random) throws InterruptedException {
+        ChaosNode any = some(rig, 1, random).getFirst();
         return random.nextBoolean() ? rig.leader().orElse(any) : any;
     }
 
-    private static List<RigNode> some(Rig rig, int count, SplittableRandom random) {
-        List<RigNode> left = new ArrayList<>(rig.usual());
+    private static List<ChaosNode> some(ChaosCluster rig, int count, SplittableRandom random) {
+        List<ChaosNode> left = new ArrayList<>(rig.usual());
         while (left.size() > count) {
             left.remove(random.nextInt(left.size()));
         }
         return left;
     }
 
-    private static String apart(Rig rig, List<RigNode> side) throws IOException, InterruptedException {
-        for (RigNode here : side) {
-            for (RigNode there : rig.running()) {
+    private static String apart(ChaosCluster rig, List<ChaosNode> side) throws IOException, InterruptedException {
+        for (ChaosNode here : side) {
+            for (ChaosNode there : rig.running()) {
                 if (!side.contains(there)) {
                     rig.network.part(here.place, there.place);
                 }
@@ -275,7 +275,7 @@ enum Fault {
         return names(side);
     }
 
-    private static String names(List<RigNode> nodes) {
+    private static String names(List<ChaosNode> nodes) {
         return String.join(", ", nodes.stream().map(node -> node.nodeId).toList());
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For how long no write is acknowledged when leaders go and the configuration changes. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc"})
 class GapIT {
@@ -40,13 +40,13 @@ class GapIT {
     @TempDir
     static Path directory;
 
-    private static Rig rig;
-    private static WriteStream stream;
+    private static ChaosCluster rig;
+    private static WriteWorkload stream;
 
     @BeforeAll
     static void start() throws Exception {
-        rig = Rig.start(directory);
-        stream = new WriteStream(rig, WRITES_PER_SECOND);
+        rig = ChaosCluster.start(directory);
+        stream = new WriteWorkload(rig, WRITES_PER_SECOND);
     }
 
     @AfterAll
@@ -69,7 +69,7 @@ class GapIT {
             int before = stream.acknowledged();
             await("a write").atMost(BOUND).until(() -> stream.acknowledged() > before);
             gaps.add(stream.longestGapSince(beginNanos));
-            rig.makeWhole();
+            rig.repairAll();
         }
         report(what, gaps);
     }
@@ -102,12 +102,12 @@ class GapIT {
         measure(
                 "transfer of leadership",
                 RUNS,
-                () -> await("it moves").atMost(Nodes.LIMIT).until(GapIT::leadershipMoves));
+                () -> await("it moves").atMost(Nodes.TIMEOUT).until(GapIT::leadershipMoves));
     }
 
     private static boolean leadershipMoves() throws IOException, InterruptedException {
-        Optional<RigNode> leader = rig.leader();
-        Optional<RigNode> to = rig.usual().stream()
+        Optional<ChaosNode> leader = rig.leader();
+        Optional<ChaosNode> to = rig.usual().stream()
                 .filter(node -> !leader.equals(Optional.of(node)))
                 .findFirst();
         return leader.isPresent()
@@ -117,12 +117,12 @@ class GapIT {
     @Test
     void whileThreeNodesBecomeFiveAndThreeAgain() throws Exception {
         measure("3 -> 5 -> 3", Math.max(1, RUNS / 6), () -> {
-            List<RigNode> five = new ArrayList<>();
-            for (int place = 1; place <= Rig.PLACES; place++) {
+            List<ChaosNode> five = new ArrayList<>();
+            for (int place = 1; place <= ChaosCluster.PLACES; place++) {
                 five.add(rig.node(place));
             }
-            assertThat(rig.bringIn(five, Rig.WHOLE_LIMIT)).isEmpty();
-            rig.makeWhole();
+            assertThat(rig.bringIn(five, ChaosCluster.REPAIR_TIMEOUT)).isEmpty();
+            rig.repairAll();
         });
     }
 
@@ -139,10 +139,10 @@ class GapIT {
             TimeUnit.NANOSECONDS.sleep(OUTAGE.toNanos());
             rig.network.heal();
             long backNanos = System.nanoTime();
-            stream = new WriteStream(rig, WRITES_PER_SECOND);
+            stream = new WriteWorkload(rig, WRITES_PER_SECOND);
             await("a write").atMost(BOUND).until(() -> stream.acknowledged() > 0);
             gaps.add(stream.longestGapSince(backNanos));
-            rig.makeWhole();
+            rig.repairAll();
         }
         report("the network is back after " + OUTAGE.toSeconds() + " s", gaps);
     }

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.AgentProcess;
+import io.groupmembership.e2e.processes.BuildHome;
 import io.groupmembership.e2e.processes.Chromium;
 import io.groupmembership.e2e.processes.GmRun;
-import io.groupmembership.e2e.processes.Home;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults that leave every process alive. Each lasts until its test ends, so the cluster must work through it. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc", "chromium"})
 class HalfDeadNodesIT {
@@ -43,23 +43,23 @@ class HalfDeadNodesIT {
     @TempDir
     static Path directory;
 
-    private static Rig rig;
+    private static ChaosCluster rig;
 
     @BeforeAll
     static void start() throws Exception {
-        rig = Rig.start(directory);
+        rig = ChaosCluster.start(directory);
     }
 
     @AfterEach
     void heal() throws Exception {
-        rig.makeWhole();
+        rig.repairAll();
     }
 
     @Test
     void aLeaderWhoseDiskHangsGivesWayAndSaysWhyAndNobodyIsFenced() throws Exception {
         List<AgentProcess> agents = agents("hanging", 4);
-        RigNode stalled = leader();
-        List<RigNode> others = others(stalled);
+        ChaosNode stalled = leader();
+        List<ChaosNode> others = others(stalled);
 
         long beginNanos = System.nanoTime();
         rig.hangDisk(stalled);
@@ -67,7 +67,7 @@ class HalfDeadNodesIT {
         System.out.println("writes went on after "
                 + Duration.ofNanos(System.nanoTime() - beginNanos).toMillis() + " ms");
 
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> stalled.api().get("/q/health/ready").text(), text -> text.contains("stalled"));
         assertThat(stalled.api().get("/q/health/ready").status()).isEqualTo(503);
         assertThat(stalled.api().get("/q/metrics").text())
@@ -78,13 +78,13 @@ class HalfDeadNodesIT {
         assertThat(check.out()).contains(stalled.nodeId + " makes no progress", "its disk has not finished a write");
         Chromium page = Chromium.start(directory);
         page.open(stalled.api().base());
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(
                         () -> page.evaluate("document.body?.textContent ?? ''"),
                         text -> text.contains("its disk has not finished a write"));
         page.end();
 
-        await().atMost(Nodes.LIMIT).until(() -> System.nanoTime() - beginNanos > PAST_A_LEASE.toNanos());
+        await().atMost(Nodes.TIMEOUT).until(() -> System.nanoTime() - beginNanos > PAST_A_LEASE.toNanos());
         for (AgentProcess agent : agents) {
             assertThat(agent.output()).doesNotContain("fenced", "removed");
             agent.terminate();
@@ -93,16 +93,16 @@ class HalfDeadNodesIT {
 
     @Test
     void disksThatAreSlowOnAllNodesCauseNoElection() throws Exception {
-        RigNode leader = leader();
+        ChaosNode leader = leader();
         long term = RaftStates.awaitAgreement(rig.usual()).term();
 
-        for (RigNode node : others(leader)) {
+        for (ChaosNode node : others(leader)) {
             rig.slowDisk(node, Duration.ofMillis(2_500));
         }
         rig.slowDisk(leader, Duration.ofMillis(2_500));
         long before = leader.raft().path("commitIndex").asLong();
 
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> leader.raft().path("commitIndex").asLong() > before + 5);
         assertThat(RaftStates.of(rig.usual()).terms()).containsExactly(term);
     }
@@ -110,10 +110,10 @@ class HalfDeadNodesIT {
     /** The values fill the dead connection, so that the leader's appender waits for it. */
     @Test
     void connectionsThatDieSilentlyUnderLoadAreReplaced() throws Exception {
-        RigNode leader = leader();
-        RigNode follower = others(leader).getFirst();
+        ChaosNode leader = leader();
+        ChaosNode follower = others(leader).getFirst();
 
-        for (Links.Connection connection : rig.links.connections(follower.place)) {
+        for (LinkFaults.Connection connection : rig.links.connections(follower.place)) {
             rig.links.silence(connection);
         }
         for (int i = 0; i < 8; i++) {
@@ -127,8 +127,8 @@ class HalfDeadNodesIT {
     /** Heartbeats have a connection of their own, so the follower still answers. */
     @Test
     void theConnectionForEntriesMayDieAlone() throws Exception {
-        RigNode leader = leader();
-        RigNode follower = others(leader).getFirst();
+        ChaosNode leader = leader();
+        ChaosNode follower = others(leader).getFirst();
         for (int i = 0; i < 4; i++) {
             write(leader, new byte[500_000]);
         }
@@ -136,7 +136,7 @@ class HalfDeadNodesIT {
 
         rig.links.silence(rig.links.connections(leader.place).stream()
                 .filter(connection -> connection.otherPlace() == follower.place)
-                .max(Comparator.comparingLong(Links.Connection::sentBytes))
+                .max(Comparator.comparingLong(LinkFaults.Connection::sentBytes))
                 .orElseThrow());
         write(leader, new byte[1]);
 
@@ -146,16 +146,16 @@ class HalfDeadNodesIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void everythingWorksWithARoundTripOf150Milliseconds(boolean leads) throws Exception {
-        RigNode far = leads ? leader() : others(leader()).getFirst();
+        ChaosNode far = leads ? leader() : others(leader()).getFirst();
         rig.links.moveAway(far.place, Duration.ofMillis(150));
         Group group = new Group(rig, "far-" + leads);
         List<AgentProcess> agents = agents(group.name(), 2);
         String first = group.view().path("leader").asText();
 
-        for (RigNode node : rig.usual()) {
+        for (ChaosNode node : rig.usual()) {
             write(node, new byte[1]);
             assertThat(node.api().get(KEY).status()).isEqualTo(200);
-            await().atMost(Nodes.LIMIT)
+            await().atMost(Nodes.TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> node.api()
                                     .post(group.member(first), Map.of("drained", true))
@@ -166,9 +166,10 @@ class HalfDeadNodesIT {
         group.awaitView("another leader", view -> !view.path("leader").asText().equals(first));
         JsonNode nodes = far.api().get("/v1/nodes").json();
         assertThat(nodes.findValuesAsText("knownFormatLevel"))
-                .hasSize(Rig.NODES)
+                .hasSize(ChaosCluster.NODES)
                 .doesNotContain("null");
-        assertThat(rig.bringIn(List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4)), Rig.WHOLE_LIMIT))
+        assertThat(rig.bringIn(
+                        List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4)), ChaosCluster.REPAIR_TIMEOUT))
                 .isEmpty();
         for (AgentProcess agent : agents) {
             assertThat(agent.output()).doesNotContain("fenced", "removed");
@@ -176,7 +177,7 @@ class HalfDeadNodesIT {
         }
     }
 
-    private static RigNode leader() {
+    private static ChaosNode leader() {
         String leader = RaftStates.awaitAgreement(rig.usual()).leader();
         return rig.usual().stream()
                 .filter(node -> node.nodeId.equals(leader))
@@ -184,7 +185,7 @@ class HalfDeadNodesIT {
                 .orElseThrow();
     }
 
-    private static List<RigNode> others(RigNode node) {
+    private static List<ChaosNode> others(ChaosNode node) {
         return rig.usual().stream().filter(other -> other != node).toList();
     }
 
@@ -195,25 +196,25 @@ class HalfDeadNodesIT {
     private static List<AgentProcess> agents(String group, int count) throws IOException {
         List<AgentProcess> agents = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            agents.add(AgentProcess.ofBuild(Home.PATH, directory, servers(), group, "m" + i));
+            agents.add(AgentProcess.ofBuild(BuildHome.PATH, directory, servers(), group, "m" + i));
         }
         agents.forEach(AgentProcess::incarnation);
         return agents;
     }
 
-    private static void write(RigNode node, byte[] value) {
+    private static void write(ChaosNode node, byte[] value) {
         NodeApi api = node.api();
         await("a write at " + node.nodeId)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> api.putBytes(KEY, value).status() < 300);
     }
 
-    private static void awaitCatchUp(RigNode follower) throws IOException, InterruptedException {
+    private static void awaitCatchUp(ChaosNode follower) throws IOException, InterruptedException {
         long committed = rig.leader().orElseThrow().raft().path("commitIndex").asLong();
         long beginNanos = System.nanoTime();
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> follower.raft().path("appliedIndex").asLong() >= committed);
         System.out.println("caught up after "
                 + Duration.ofNanos(System.nanoTime() - beginNanos).toMillis() + " ms");

@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Needs("go")
 class JudgeIT {
-    private static Judge judge;
+    private static LinearizabilityChecker judge;
 
     @TempDir
     private Path directory;
 
     @BeforeAll
     static void build() throws Exception {
-        judge = Judge.build();
+        judge = LinearizabilityChecker.build();
     }
 
     /**
@@ -86,7 +86,7 @@ class JudgeIT {
         }
 
         // when
-        Judge.Verdict verdict = judge.of(file);
+        LinearizabilityChecker.Verdict verdict = judge.of(file);
 
         // then
         assertThat(verdict.linearizable()).as(what).isEqualTo(linearizable);

@@ -7,7 +7,7 @@ import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidates;
-import io.groupmembership.e2e.processes.Home;
+import io.groupmembership.e2e.processes.BuildHome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class LeadCheck {
     private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(20);
 
     private final Candidates candidates;
-    private final GapWatch gaps;
+    private final GapRecorder gaps;
     private final Thread sampler =
             Thread.ofPlatform().name("gap sampler").daemon().unstarted(this::sample);
     private final MemberNemesis nemesis;
@@ -34,23 +34,23 @@ final class LeadCheck {
     private final Thread thread =
             Thread.ofPlatform().name("member nemesis").daemon().unstarted(this::disturb);
 
-    private LeadCheck(Candidates candidates, GapJudge judge, long seed) {
-        this.gaps = new GapWatch(judge, System::nanoTime);
+    private LeadCheck(Candidates candidates, GapClassifier judge, long seed) {
+        this.gaps = new GapRecorder(judge, System::nanoTime);
         this.candidates = candidates;
         this.nemesis = new MemberNemesis(candidates, gaps, new SplittableRandom(seed).split());
         this.handoversBefore = candidates.handovers();
     }
 
     /** Starts the groups that all runs on this rig use: one with applications and shards, and one with a command. */
-    static List<Candidates> startGroups(Rig rig, Path directory) throws IOException, InterruptedException {
+    static List<Candidates> startGroups(ChaosCluster rig, Path directory) throws IOException, InterruptedException {
         String servers =
                 rig.usual().stream().map(node -> node.api().base().toString()).collect(Collectors.joining(","));
         Candidates candidates = Candidates.of(new Group(rig, "candidates"), servers, directory);
         // a paused node may carry out the join of a killed agent after that of its successor
         String[] options = {"--when-replaced", "wait"};
-        candidates.join(Home.PATH, "a", Readers.ALL, options);
-        candidates.join(Home.PATH, "b", Readers.ACKNOWLEDGING, options);
-        candidates.join(Home.PATH, "c", Readers.ALL, options);
+        candidates.join(BuildHome.PATH, "a", Readers.ALL, options);
+        candidates.join(BuildHome.PATH, "b", Readers.ACKNOWLEDGING, options);
+        candidates.join(BuildHome.PATH, "c", Readers.ALL, options);
         candidates.awaitLeader();
         candidates.divide(12);
         candidates.awaitShards();
@@ -64,13 +64,13 @@ final class LeadCheck {
     static LeadCheck begin(Candidates candidates, Map<String, Integer> policy, long seed) throws IOException {
         Group group = candidates.group();
         JsonNode times = await("the policy is set")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(
                         () -> group.nodes().apis().getFirst().put(group.path() + "/policy", policy),
                         answer -> answer.status() == 200)
                 .json();
         Duration interval = Duration.ofMillis(times.required("intervalMillis").asLong());
-        GapJudge judge = new GapJudge(
+        GapClassifier judge = new GapClassifier(
                 interval, interval.multipliedBy(times.required("misses").asLong()));
         LeadCheck check = new LeadCheck(candidates, judge, seed);
         check.sampler.start();
@@ -91,7 +91,7 @@ final class LeadCheck {
         }
     }
 
-    GapWatch gaps() {
+    GapRecorder gaps() {
         return gaps;
     }
 
@@ -109,7 +109,7 @@ final class LeadCheck {
     }
 
     void awaitStop() throws InterruptedException {
-        if (!thread.join(Nodes.LIMIT.multipliedBy(2))) {
+        if (!thread.join(Nodes.TIMEOUT.multipliedBy(2))) {
             surprises.add(thread.getName() + " does not end");
         }
     }

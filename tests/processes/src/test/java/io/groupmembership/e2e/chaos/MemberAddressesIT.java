@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.AgentProcess;
 import io.groupmembership.e2e.processes.Tool;
 import io.groupmembership.testing.Needs;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with addresses as real machines have them. Each machine is a network namespace; two of them run nodes. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc", "curl"})
 class MemberAddressesIT {
@@ -37,35 +37,36 @@ class MemberAddressesIT {
     private static final int DOCKER_HOST = 4;
     private static final int CONTAINER = 5;
     private static final int LAPTOP = 6;
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     static Path directory;
 
     private static Network network;
-    private static final List<RigNode> nodes = new ArrayList<>();
+    private static final List<ChaosNode> nodes = new ArrayList<>();
 
     private final List<AgentProcess> agents = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
         network = Network.make(LAPTOP);
-        Started.add(new Started.Part() {
+        StartedResources.add(new StartedResources.Part() {
             @Override
             public void end() {
-                nodes.forEach(RigNode::kill);
+                nodes.forEach(ChaosNode::kill);
             }
 
             @Override
             public String lastWords() {
-                return String.join("\n", nodes.stream().map(RigNode::lastWords).toList());
+                return String.join(
+                        "\n", nodes.stream().map(ChaosNode::lastWords).toList());
             }
         });
         Map<String, String> names = Map.of(
                 "JAVA_TOOL_OPTIONS", hostsFile(network.address(WEB) + " web-01"), "GM_TRUSTED_PROXIES", "127.0.0.1");
         for (int place = 1; place <= 2; place++) {
-            nodes.add(new RigNode(
-                    place, RigNode.small(), network, directory, directory.resolve("volume-" + place), names));
+            nodes.add(new ChaosNode(
+                    place, ChaosNode.small(), network, directory, directory.resolve("volume-" + place), names));
             nodes.getLast().start();
         }
         formCluster();
@@ -74,8 +75,10 @@ class MemberAddressesIT {
 
     private static void formCluster() throws Exception {
         String clusterId = UUID.randomUUID().toString();
-        for (RigNode node : nodes) {
-            JsonNode state = await().atMost(Rig.WHOLE_LIMIT).ignoreExceptions().until(node::raft, _ -> true);
+        for (ChaosNode node : nodes) {
+            JsonNode state = await().atMost(ChaosCluster.REPAIR_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(node::raft, _ -> true);
             Answer formed = node.admin()
                     .post(
                             "/v1/raft/form",
@@ -95,11 +98,11 @@ class MemberAddressesIT {
             assertThat(formed.status()).as("%s", formed).isLessThan(300);
         }
         await("both nodes are in the configuration")
-                .atMost(Rig.WHOLE_LIMIT)
+                .atMost(ChaosCluster.REPAIR_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Configuration.step(nodes.getFirst(), nodes), Optional::isEmpty);
-        for (RigNode node : nodes) {
-            await().atMost(Rig.WHOLE_LIMIT)
+        for (ChaosNode node : nodes) {
+            await().atMost(ChaosCluster.REPAIR_TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> node.api().get("/q/health/ready").status() == 200);
         }
@@ -145,7 +148,7 @@ class MemberAddressesIT {
     }
 
     private static Group group(String name) throws IOException, InterruptedException {
-        return new Group(() -> nodes.stream().map(RigNode::api).toList(), name).withPolicy(Group.QUICK);
+        return new Group(() -> nodes.stream().map(ChaosNode::api).toList(), name).withPolicy(Group.QUICK);
     }
 
     private AgentProcess join(int place, Group group, String id, String... more) throws IOException {
@@ -191,10 +194,10 @@ class MemberAddressesIT {
     void anAgentThatTheNodesCannotReachSaysSoAndStaysOutLongerEachTime() throws Exception {
         Group group = group("unreached");
         AgentProcess hidden = join(CONTAINER, group, "hidden");
-        await().atMost(LIMIT).until(() -> hidden.output().contains("admitted"));
+        await().atMost(TIMEOUT).until(() -> hidden.output().contains("admitted"));
         join(WEB, group, "working").incarnation();
 
-        List<Integer> pauses = await().atMost(LIMIT).until(() -> pausesOf(hidden), all -> all.size() >= 3);
+        List<Integer> pauses = await().atMost(TIMEOUT).until(() -> pausesOf(hidden), all -> all.size() >= 3);
 
         assertThat(hidden.output()).contains("no heartbeat got through at 172.17.0.2:", "--heartbeat-address");
         assertThat(pauses.get(2)).isGreaterThan(pauses.get(1)).isGreaterThan(2 * pauses.get(0));
@@ -207,7 +210,7 @@ class MemberAddressesIT {
         AgentProcess agent =
                 join(WEB, group("deaf"), "a", "--heartbeat", "tcp", "--address", address, "--", "sleep", "600");
 
-        await().atMost(LIMIT).until(() -> !pausesOf(agent).isEmpty());
+        await().atMost(TIMEOUT).until(() -> !pausesOf(agent).isEmpty());
 
         assertThat(agent.output()).contains("the application did not answer the nodes at " + address);
     }

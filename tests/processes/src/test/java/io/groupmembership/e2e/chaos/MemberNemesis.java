@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class MemberNemesis {
     private static final List<String> TYPE = List.of("Content-Type", "application/json");
-    private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LAUNCH = Duration.ofMillis(2);
 
     private enum Strike {
@@ -47,16 +47,16 @@ final class MemberNemesis {
 
     private final Candidates candidates;
     private final SplittableRandom random;
-    private final Caller caller;
-    private final GapWatch gaps;
+    private final RequestSender caller;
+    private final GapRecorder gaps;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<String> strikes = new CopyOnWriteArrayList<>();
 
-    MemberNemesis(Candidates candidates, GapWatch gaps, SplittableRandom random) {
+    MemberNemesis(Candidates candidates, GapRecorder gaps, SplittableRandom random) {
         this.gaps = gaps;
         this.candidates = candidates;
         this.random = random;
-        this.caller = new Caller(candidates.group().nodes()::apis, random.split());
+        this.caller = new RequestSender(candidates.group().nodes()::apis, random.split());
     }
 
     /**
@@ -85,7 +85,9 @@ final class MemberNemesis {
         List<Candidate> others = new ArrayList<>(all);
         others.remove(target);
         Candidate spared = others.remove(random.nextInt(others.size()));
-        await("the spared member has joined").atMost(Rig.WHOLE_LIMIT).until(spared::hasJoined);
+        await("the spared member has joined")
+                .atMost(ChaosCluster.REPAIR_TIMEOUT)
+                .until(spared::hasJoined);
         Optional<PacketFilter> cut = Optional.empty();
         // a disconnected member that works on some shards may keep others idle, so that group has no bound
         if (candidates.hasCommand() && random.nextInt(4) == 0) {
@@ -98,14 +100,14 @@ final class MemberNemesis {
             }
         } finally {
             cut.ifPresent(PacketFilter::end);
-            gaps.end(GapJudge.Kind.HTTP_CUT);
+            gaps.end(GapClassifier.Kind.HTTP_CUT);
         }
     }
 
     private PacketFilter cutHttp(Candidate member) throws IOException, InterruptedException {
         strikes.add("cut HTTP " + member.memberId());
-        gaps.begin(GapJudge.Kind.HTTP_CUT, "cut HTTP");
-        return member.cutHttp(RigNode.ports().http());
+        gaps.begin(GapClassifier.Kind.HTTP_CUT, "cut HTTP");
+        return member.cutHttp(ChaosNode.ports().http());
     }
 
     /** Keeps the faults until all work runs or is overdue. The work of a struck member may go on for a lease. */
@@ -113,7 +115,7 @@ final class MemberNemesis {
         var _ = stopped.await(gaps.lease().toMillis(), TimeUnit.MILLISECONDS);
         await("the work runs or is overdue")
                 .pollInterval(Duration.ofMillis(500))
-                .atMost(Rig.WHOLE_LIMIT.multipliedBy(2))
+                .atMost(ChaosCluster.REPAIR_TIMEOUT.multipliedBy(2))
                 .until(() -> {
                     if (undrain(List.of(spared))) {
                         gaps.memberStruck("late drain");
@@ -140,7 +142,7 @@ final class MemberNemesis {
 
     /** A strike tests most if it meets a leader. But nobody leads while the nodes have no majority. */
     private Optional<Candidate> awaitLeader() throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + LEADER_LIMIT.toNanos();
+        long endNanos = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         Optional<Candidate> leader = candidates.believedLeader();
         while (leader.isEmpty() && System.nanoTime() - endNanos < 0 && !stopped.await(50, TimeUnit.MILLISECONDS)) {
             leader = candidates.believedLeader();
@@ -155,11 +157,17 @@ final class MemberNemesis {
             case METADATA -> amend(target.memberId(), "{\"metadata\":{\"strike\":\"" + strikes.size() + "\"}}");
             case KEEP_DRAINED -> amend(target.memberId(), "{\"drained\":true,\"keep\":true}");
             case MOVE_LEAD -> {
-                String heir = candidates
+                String successor = candidates
                         .all()
                         .get(random.nextInt(candidates.all().size()))
                         .memberId();
-                send("POST", candidates.group().path() + "/leaders", "{\"memberId\":\"" + heir + "\"}", 200, 404, 409);
+                send(
+                        "POST",
+                        candidates.group().path() + "/leaders",
+                        "{\"memberId\":\"" + successor + "\"}",
+                        200,
+                        404,
+                        409);
             }
             case EVICT -> send("DELETE", candidates.group().member(target.memberId()), "", 202, 404);
             case TERMINATE -> target.terminate();
@@ -191,7 +199,7 @@ final class MemberNemesis {
     /** Returns whether one of them was drained. */
     private boolean undrain(List<Candidate> members) throws IOException, InterruptedException {
         boolean found = false;
-        if (caller.read(candidates.group().path()) instanceof Caller.Outcome.Answered view) {
+        if (caller.read(candidates.group().path()) instanceof RequestSender.Outcome.Answered view) {
             for (JsonNode member : view.json().path("members")) {
                 String id = member.path("memberId").asText();
                 if (member.path("drained").asBoolean()
@@ -209,9 +217,9 @@ final class MemberNemesis {
     }
 
     private void send(String method, String path, String json, Integer... statuses) throws InterruptedException {
-        Caller.Outcome outcome = caller.write(method, path, json.getBytes(StandardCharsets.UTF_8), TYPE);
-        if (outcome instanceof Caller.Outcome.Answered answer) {
-            KeyClient.expect(answer, statuses);
+        RequestSender.Outcome outcome = caller.write(method, path, json.getBytes(StandardCharsets.UTF_8), TYPE);
+        if (outcome instanceof RequestSender.Outcome.Answered answer) {
+            KeyWorkloadClient.expect(answer, statuses);
         }
     }
 

@@ -15,15 +15,15 @@ final class Nemesis {
     private static final String PROGRESS = "/v1/namespaces/default/kv/progress";
     private static final List<String> OCTETS = List.of("Content-Type", "application/octet-stream");
 
-    private final Rig rig;
+    private final ChaosCluster rig;
     private final List<Fault> faults;
-    private final List<GapWatch> gaps;
+    private final List<GapRecorder> gaps;
     private final SplittableRandom random;
     private final List<String> strikes = new ArrayList<>();
     private final List<String> standstills = new ArrayList<>();
 
     /** @param faults what it may do; with several, up to three of them at a time */
-    Nemesis(Rig rig, List<Fault> faults, List<GapWatch> gaps, long seed) {
+    Nemesis(ChaosCluster rig, List<Fault> faults, List<GapRecorder> gaps, long seed) {
         this.gaps = gaps;
         this.rig = rig;
         this.faults = List.copyOf(faults);
@@ -43,14 +43,14 @@ final class Nemesis {
 
     private void strikeAndRepair() throws IOException, InterruptedException {
         await("long gaps have ended or are overdue")
-                .atMost(Rig.WHOLE_LIMIT)
-                .until(() -> gaps.stream().noneMatch(GapWatch::needsQuiet));
-        gaps.forEach(watch -> watch.begin(GapJudge.Kind.NODES, "node faults"));
+                .atMost(ChaosCluster.REPAIR_TIMEOUT)
+                .until(() -> gaps.stream().noneMatch(GapRecorder::needsQuiet));
+        gaps.forEach(watch -> watch.begin(GapClassifier.Kind.NODES, "node faults"));
         try {
             strike();
-            rig.makeWhole();
+            rig.repairAll();
         } finally {
-            gaps.forEach(watch -> watch.end(GapJudge.Kind.NODES));
+            gaps.forEach(watch -> watch.end(GapClassifier.Kind.NODES));
         }
     }
 
@@ -77,11 +77,11 @@ final class Nemesis {
     }
 
     private boolean writesGoOn() throws InterruptedException {
-        Caller caller = new Caller(rig::apis, new SplittableRandom());
-        long endNanos = System.nanoTime() + Nodes.LIMIT.toNanos();
+        RequestSender caller = new RequestSender(rig::apis, new SplittableRandom());
+        long endNanos = System.nanoTime() + Nodes.TIMEOUT.toNanos();
         while (System.nanoTime() - endNanos < 0) {
-            if (caller.persist("PUT", PROGRESS, new byte[1], OCTETS) instanceof Caller.Outcome.Answered answer) {
-                KeyClient.expect(answer, 200, 201);
+            if (caller.persist("PUT", PROGRESS, new byte[1], OCTETS) instanceof RequestSender.Outcome.Answered answer) {
+                KeyWorkloadClient.expect(answer, 200, 201);
                 return true;
             }
         }

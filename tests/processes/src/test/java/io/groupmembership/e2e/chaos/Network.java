@@ -1,6 +1,6 @@
 package io.groupmembership.e2e.chaos;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.Tool;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Network namespaces, one for each place of a node, joined by a bridge in a namespace of its own: the packet filters of
  * this machine see nothing of what goes between them. This machine is on the bridge too, and so are the clients.
  */
-final class Network implements Started.Part {
+final class Network implements StartedResources.Part {
     private static final int HERE = 254;
 
     private final String prefix;
@@ -30,7 +30,7 @@ final class Network implements Started.Part {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String prefix = String.format(Locale.ROOT, "gm%05x", random.nextInt(1 << 20));
         String subnet = "10." + random.nextInt(200, 250) + "." + random.nextInt(1, 250) + ".";
-        Network network = Started.add(new Network(prefix, subnet, places));
+        Network network = StartedResources.add(new Network(prefix, subnet, places));
         network.build();
         return network;
     }

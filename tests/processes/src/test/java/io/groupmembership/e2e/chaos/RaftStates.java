@@ -11,23 +11,23 @@ import org.awaitility.Awaitility;
 
 /** What nodes say of the Raft group, asked one after the other. */
 record RaftStates(Map<String, JsonNode> byNode) {
-    static RaftStates of(List<RigNode> nodes) throws IOException, InterruptedException {
+    static RaftStates of(List<ChaosNode> nodes) throws IOException, InterruptedException {
         Map<String, JsonNode> states = new LinkedHashMap<>();
-        for (RigNode node : nodes) {
+        for (ChaosNode node : nodes) {
             states.put(node.nodeId, node.raft());
         }
         return new RaftStates(states);
     }
 
     /** Waits until the nodes name one leader, one of them, in one term. */
-    static RaftStates awaitAgreement(List<RigNode> nodes) {
+    static RaftStates awaitAgreement(List<ChaosNode> nodes) {
         return await("agreement on a leader", nodes, RaftStates::agree);
     }
 
     /** Waits until all nodes answer, and as wanted. */
-    static RaftStates await(String what, List<RigNode> nodes, Predicate<RaftStates> wanted) {
+    static RaftStates await(String what, List<ChaosNode> nodes, Predicate<RaftStates> wanted) {
         return Awaitility.await(what)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> of(nodes), wanted);
     }

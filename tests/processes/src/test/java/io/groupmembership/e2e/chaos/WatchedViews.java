@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * Watches every change of every group on each node, and compares: one number of a group is one change everywhere,
  * and no stream leaves a number out. A stream that breaks goes on from the last id that it gave.
  */
-final class WatchedViews implements Started.Part {
+final class WatchedViews implements StartedResources.Part {
     private static final Duration REST = Duration.ofMillis(200);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,7 +44,7 @@ final class WatchedViews implements Started.Part {
     private volatile boolean ended;
 
     static WatchedViews of(List<NodeApi> nodes) {
-        WatchedViews views = Started.add(new WatchedViews());
+        WatchedViews views = StartedResources.add(new WatchedViews());
         for (NodeApi node : nodes) {
             views.seen.put(node, new ConcurrentHashMap<>());
             views.readers.add(Thread.ofVirtual().name("watch " + node.base()).start(() -> views.follow(node)));
@@ -165,9 +165,9 @@ final class WatchedViews implements Started.Part {
 
     /** The groups of which two nodes have not seen the same number last. */
     List<String> behind() {
-        Map<String, Long> most = new TreeMap<>();
-        seen.values().forEach(groups -> groups.forEach((group, number) -> most.merge(group, number, Math::max)));
-        return most.entrySet().stream()
+        Map<String, Long> max = new TreeMap<>();
+        seen.values().forEach(groups -> groups.forEach((group, number) -> max.merge(group, number, Math::max)));
+        return max.entrySet().stream()
                 .filter(group -> seen.values().stream()
                         .anyMatch(groups -> !group.getValue().equals(groups.get(group.getKey()))))
                 .map(group -> group.getKey() + " " + group.getValue())

@@ -41,7 +41,7 @@ public record WrittenKeys(Map<String, String> versions) {
 
     private static void awaitAnswer(NodeApi node, String key) {
         await("an answer of " + node.base())
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> node.get(path(key)).status() != 503);
     }

@@ -2,7 +2,7 @@ package io.groupmembership.e2e.leaders;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.leaders.Beliefs.Belief;
+import io.groupmembership.e2e.leaders.LeadershipRecords.Belief;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.protocol.clock.BootClock;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The readers of one agent's {@code /v1/self}, which record their {@link Beliefs}. They outlive the agent. */
+/** The readers of one agent's {@code /v1/self}, which record their {@link LeadershipRecords}. They outlive the agent. */
 public final class Application {
     private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(5);
     private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(100);
@@ -45,11 +45,11 @@ public final class Application {
     }
 
     private final String memberId;
-    private final Beliefs beliefs;
+    private final LeadershipRecords beliefs;
     private final List<Lease> leases = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    Application(String memberId, URI agent, Readers readers, Beliefs beliefs) {
+    Application(String memberId, URI agent, Readers readers, LeadershipRecords beliefs) {
         this.memberId = memberId;
         this.beliefs = beliefs;
         follow("lease with a listener", Lease.of(agent, new Idle()));

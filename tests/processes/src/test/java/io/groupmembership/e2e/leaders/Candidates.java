@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.processes.AgentProcess;
 import io.groupmembership.testing.FreePorts;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A group of real agents whose applications record when they lead. The methods that wait need working nodes. */
-public final class Candidates implements Started.Part {
+public final class Candidates implements StartedResources.Part {
     private static final int BELIEFS_SHOWN = 20;
 
     /** Plus an agent's port: the group id of its processes, by which a packet filter knows them. */
@@ -35,7 +35,7 @@ public final class Candidates implements Started.Part {
     private final Group group;
     private final String servers;
     private final Path directory;
-    private final Beliefs beliefs = new Beliefs();
+    private final LeadershipRecords beliefs = new LeadershipRecords();
     private final ShardOwners owners = new ShardOwners();
     private final Map<String, URI> withoutShards = new ConcurrentHashMap<>();
     private int shards;
@@ -54,7 +54,7 @@ public final class Candidates implements Started.Part {
      * @param servers the nodes that the agents ask
      */
     public static Candidates of(Group group, String servers, Path directory) throws IOException, InterruptedException {
-        return Started.add(new Candidates(group.withPolicy(Group.SEATED), servers, directory));
+        return StartedResources.add(new Candidates(group.withPolicy(Group.SEATED), servers, directory));
     }
 
     /**
@@ -115,7 +115,7 @@ public final class Candidates implements Started.Part {
 
     /** Call this when some member may lead. */
     public void awaitShards() {
-        await("all shards are being worked on").atMost(Nodes.LIMIT).until(() -> owners.started() == shards);
+        await("all shards are being worked on").atMost(Nodes.TIMEOUT).until(() -> owners.started() == shards);
     }
 
     public boolean hasCommand() {
@@ -126,7 +126,7 @@ public final class Candidates implements Started.Part {
     public void awaitOneCopy() {
         command.ifPresent(LeaderCommand::awaitOneCopy);
         await("the launchers of killed agents have ended")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .untilAsserted(() -> assertThat(all.stream().flatMap(one -> one.orphans().stream()))
                         .isEmpty());
     }
@@ -176,7 +176,7 @@ public final class Candidates implements Started.Part {
         return beliefs.handovers();
     }
 
-    /** What broke the rules of {@link Beliefs} since the last call, and the agents that have ended by themselves. */
+    /** What broke the rules of {@link LeadershipRecords} since the last call, and the agents that have ended by themselves. */
     public List<String> newViolations() {
         List<String> violations = new ArrayList<>(beliefs.newViolations());
         violations.addAll(owners.newViolations());
@@ -222,7 +222,7 @@ public final class Candidates implements Started.Part {
             }
             return leader(view).filter(leader -> !leader.equals(before));
         });
-        await("all members may lead").atMost(Nodes.LIMIT).until(() -> {
+        await("all members may lead").atMost(Nodes.TIMEOUT).until(() -> {
             undrainAll();
             JsonNode members = view().path("members");
             return !members.isEmpty() && members.valueStream().allMatch(member -> token(member) != 0);
@@ -245,7 +245,7 @@ public final class Candidates implements Started.Part {
 
     private static Candidate awaitPresent(String what, Callable<Optional<Candidate>> candidate) {
         return await(what)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(candidate, Optional::isPresent)
                 .orElseThrow();
     }

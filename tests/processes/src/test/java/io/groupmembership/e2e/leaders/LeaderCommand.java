@@ -42,7 +42,7 @@ final class LeaderCommand {
 
     void awaitOneCopy() {
         await("the command runs, and all earlier runs were demoted")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .untilAsserted(() -> {
                     assertThat(runs()).isTrue();
                     assertThat(promoted.toFile().list()).hasSize(1);

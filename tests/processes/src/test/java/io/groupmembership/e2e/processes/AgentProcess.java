@@ -3,7 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A member's agent as a process of its own, started with what follows {@code gm join}. */
-public final class AgentProcess implements Started.Part {
+public final class AgentProcess implements StartedResources.Part {
     private static final Pattern MEMBER = Pattern.compile("^member \\S+ incarnation (\\d+) ", Pattern.MULTILINE);
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LAUNCH_LIMIT = Duration.ofSeconds(1);
+    private static final Duration LAUNCH_TIMEOUT = Duration.ofSeconds(1);
     private static final int WAVE = 10;
 
     private final String id;
@@ -58,20 +58,20 @@ public final class AgentProcess implements Started.Part {
     static AgentProcess join(
             Path directory, Map<String, String> environment, String servers, String group, String id, String... more)
             throws IOException {
-        return start(List.of(), Home.agentJar(), directory, environment, servers, group, id, more);
+        return start(List.of(), BuildHome.agentJar(), directory, environment, servers, group, id, more);
     }
 
     /** Starts the agent of another build, below its root. */
     public static AgentProcess ofBuild(
             Path home, Path directory, String servers, String group, String id, String... more) throws IOException {
-        return start(List.of(), Home.agentJar(home), directory, Map.of(), servers, group, id, more);
+        return start(List.of(), BuildHome.agentJar(home), directory, Map.of(), servers, group, id, more);
     }
 
     /** Starts one behind these words, such as those that enter a network namespace. */
     public static AgentProcess behind(
             List<String> words, Path directory, String servers, String group, String id, String... more)
             throws IOException {
-        return start(words, Home.agentJar(), directory, Map.of(), servers, group, id, more);
+        return start(words, BuildHome.agentJar(), directory, Map.of(), servers, group, id, more);
     }
 
     /** The same, with its output in a pipe that {@link #closeOutput} can close. */
@@ -80,11 +80,11 @@ public final class AgentProcess implements Started.Part {
             throws IOException {
         Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
         List<Process> pipeline = ProcessBuilder.startPipeline(List.of(
-                builder(words, Home.agentJar(), servers, group, id, more),
+                builder(words, BuildHome.agentJar(), servers, group, id, more),
                 new ProcessBuilder("cat").redirectOutput(output.toFile())));
         AgentProcess agent = new AgentProcess(id, pipeline.getFirst(), output);
         agent.outputReader = Optional.of(pipeline.getLast());
-        return Started.add(agent);
+        return StartedResources.add(agent);
     }
 
     private static AgentProcess start(
@@ -100,7 +100,7 @@ public final class AgentProcess implements Started.Part {
         Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
         ProcessBuilder builder = builder(before, jar, servers, group, id, more).redirectOutput(output.toFile());
         builder.environment().putAll(environment);
-        return Started.add(new AgentProcess(id, builder.start(), output));
+        return StartedResources.add(new AgentProcess(id, builder.start(), output));
     }
 
     private static ProcessBuilder builder(
@@ -151,7 +151,7 @@ public final class AgentProcess implements Started.Part {
     /** The first incarnation that the agent says that it has, and that is larger than one that it had. */
     public long incarnationAfter(long earlier) {
         return await("a membership of " + id)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(this::lastIncarnation, incarnation -> incarnation > earlier);
     }
 
@@ -196,7 +196,7 @@ public final class AgentProcess implements Started.Part {
     public void killDuringLaunch(Duration delay) {
         Set<Long> before = children();
         Set<Long> now = before;
-        long endNanos = System.nanoTime() + LAUNCH_LIMIT.toNanos();
+        long endNanos = System.nanoTime() + LAUNCH_TIMEOUT.toNanos();
         while (before.containsAll(now) && System.nanoTime() - endNanos < 0) {
             now = children();
         }
@@ -241,7 +241,7 @@ public final class AgentProcess implements Started.Part {
     }
 
     public int exitStatus() throws InterruptedException {
-        if (!process.waitFor(ProcessCluster.LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(ProcessCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("agent " + id + " does not end");
         }
         return process.exitValue();
@@ -256,7 +256,7 @@ public final class AgentProcess implements Started.Part {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         try {
-            if (!process.waitFor(KILL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IllegalStateException("agent " + id + " does not end, even when killed");
             }
         } catch (InterruptedException e) {

@@ -8,7 +8,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is written to a file, and another one begins from it: with its values, and only its kept members. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class BackupIT {
     private static final long EPOCH_1 = 1L << 40;
     private static final String KEY = "/v1/namespaces/default/kv/kept";
@@ -44,7 +44,7 @@ class BackupIT {
     static void backUp() throws Exception {
         ProcessCluster cluster =
                 ProcessCluster.create(directory.resolve("cluster")).startAll();
-        Group group = new Group(cluster, "kept").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "kept").withPolicy(Group.SLOW_HEARTBEATS);
         for (int i = 0; i < 3; i++) {
             group.join(cluster.apis().get(i), "m-" + i, "127.0.0.1:9", "tcp");
         }
@@ -208,7 +208,7 @@ class BackupIT {
         assertThat(cluster.exitStatus("node-3")).isEqualTo(4);
         assertThat(cluster.lastWord("node-3")).contains("restore.gmbackup", "is damaged");
         for (String nodeId : new String[] {"node-1", "node-2"}) {
-            await(nodeId + " is ready").atMost(ProcessCluster.LIMIT).until(() -> cluster.isReady(nodeId));
+            await(nodeId + " is ready").atMost(ProcessCluster.TIMEOUT).until(() -> cluster.isReady(nodeId));
             assertThat(cluster.api(nodeId).get(KEY).text()).isEqualTo("through it all");
         }
     }

@@ -3,7 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -24,10 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
  * killed. Their retries are off, because those would hide the failures.
  */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "jq", "python", "pkill", "haproxy", "nginx"})
 class BalancersIT {
-    private static final Path PAGE = Home.PATH.resolve("docs/balancers.md");
+    private static final Path PAGE = BuildHome.PATH.resolve("docs/balancers.md");
     private static final List<String> BALANCERS = List.of("8081", "8082");
     private static final String FAILED = "failed";
 
@@ -58,8 +58,8 @@ class BalancersIT {
 
     @Test
     void trafficFollowsTheGroup() throws Exception {
-        OwnMachine machine = OwnMachine.start(directory);
-        Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
+        IsolatedMachine machine = IsolatedMachine.start(directory);
+        Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         Terminal.open(machine.inside(), directory).type(new ManualCommand("./gm up", "ready in 5.6 s"));
         for (String file : List.of("haproxy-dns.cfg", "nginx.conf", "reload.sh")) {
             save(file);

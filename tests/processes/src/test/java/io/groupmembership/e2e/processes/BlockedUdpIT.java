@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A packet filter drops the heartbeats of one agent: what goes over TCP still comes through. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "iptables"})
 class BlockedUdpIT {
@@ -46,7 +46,7 @@ class BlockedUdpIT {
     /** Whoever TCP carries is tried by UDP again after a minute. */
     private static void awaitPath(NodeApi agent, String path) {
         await("heartbeats by " + path)
-                .atMost(Duration.ofMinutes(1).plus(Nodes.LIMIT))
+                .atMost(Duration.ofMinutes(1).plus(Nodes.TIMEOUT))
                 .until(() -> self(agent).get("heartbeatPath").asText().equals(path));
     }
 
@@ -68,7 +68,7 @@ class BlockedUdpIT {
             awaitPath(firstApi, "tcp");
             long endsNanos = self(firstApi).get("leaseEndsBoottimeNanos").asLong();
             await("a lease much later")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> self(firstApi).get("leaseEndsBoottimeNanos").asLong()
                             > endsNanos + LONGER_THAN_A_REMOVAL.toNanos());
             assertThat(Group.incarnations(group.view())).isEqualTo(incarnations);

@@ -7,7 +7,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with the heap of a pod of 768Mi hold a full store, refuse what does not fit, and start again or are restored when full. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class BudgetIT {
     @TempDir
@@ -35,14 +35,14 @@ class BudgetIT {
                     .isZero();
 
             // when
-            Ballast ballast = new Ballast(follower, listener.address());
+            LargeMembers ballast = new LargeMembers(follower, listener.address());
             Answer refusal = ballast.joinUpTo(50_000);
 
             // then
             assertThat(refusal.status()).isEqualTo(507);
             assertThat(refusal.isProblem("cluster-full")).isTrue();
             assertThat(refusal.text()).contains("of the 192 MiB that the heap of node-");
-            await().atMost(ProcessCluster.LIMIT)
+            await().atMost(ProcessCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(GmRun.of(directory, Map.of(), "check", "--server", cluster.urls())
                                     .out())
                             .containsPattern("warning  the state takes 19\\d of 192 MiB")
@@ -53,14 +53,14 @@ class BudgetIT {
             aged.rewrite();
             cluster.killAll();
             // full nodes take more than a minute if another class shares two cores with them
-            cluster.startAll(ProcessCluster.LIMIT.multipliedBy(3));
+            cluster.startAll(ProcessCluster.TIMEOUT.multipliedBy(3));
 
             // then
             assertThat(aged.refused()).as("rewritten values that found no room").isZero();
             aged.assertAllThere();
             assertThat(ballast.joinUpTo(50_000).status()).isEqualTo(507);
             for (int number = 0; number < 200; number++) {
-                assertThat(follower.delete(Ballast.GROUP + "/members/m-" + number)
+                assertThat(follower.delete(LargeMembers.GROUP + "/members/m-" + number)
                                 .status())
                         .isEqualTo(200);
             }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.groupmembership.testing.FreePorts;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** While a node waits for many token reviews, it keeps the remaining ones for members. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class BusyTokenReviewsIT {
     private static final String GROUP = "/v1/namespaces/default/groups/g";
 
@@ -33,7 +33,7 @@ class BusyTokenReviewsIT {
     @Test
     void newcomersWaitButMembersMayRepeatTheirJoins(@TempDir Path directory) throws Exception {
         Path credentials = directory.resolve("credentials");
-        try (StandInApiServer server = new StandInApiServer(credentials);
+        try (FakeApiServer server = new FakeApiServer(credentials);
                 ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
             NodeApi node = ProcessCluster.create(
                             directory.resolve("cluster"),
@@ -44,13 +44,13 @@ class BusyTokenReviewsIT {
                     .apis()
                     .getFirst();
             server.allowAllAfter(Duration.ZERO);
-            await().atMost(Nodes.LIMIT)
-                    .until(() -> node.put(GROUP + "/policy", Group.PATIENT, "Authorization", newToken())
+            await().atMost(Nodes.TIMEOUT)
+                    .until(() -> node.put(GROUP + "/policy", Group.SLOW_HEARTBEATS, "Authorization", newToken())
                                     .status()
                             == 200);
             Map<String, Object> member = Group.joiner("a", "127.0.0.1:" + FreePorts.next(), "udp");
             member.put("instance", UUID.randomUUID().toString());
-            JsonNode joined = await().atMost(Nodes.LIMIT)
+            JsonNode joined = await().atMost(Nodes.TIMEOUT)
                     .until(
                             () -> node.post(
                                             GROUP + "/members",
@@ -81,7 +81,7 @@ class BusyTokenReviewsIT {
             }
 
             String membership = GROUP + "/members/a?incarnation=" + joined.get("incarnation");
-            await().atMost(Nodes.LIMIT)
+            await().atMost(Nodes.TIMEOUT)
                     .until(() -> node.delete(membership, "Authorization", newToken(), "Idempotency-Key", "leave")
                                     .status()
                             == 200);
@@ -90,11 +90,12 @@ class BusyTokenReviewsIT {
     }
 
     private static void awaitRefusal(NodeApi node, String proof) {
-        await().atMost(Nodes.LIMIT).until(() -> join(node, proof).text().contains("too many tokens are being checked"));
+        await().atMost(Nodes.TIMEOUT)
+                .until(() -> join(node, proof).text().contains("too many tokens are being checked"));
     }
 
     private static String newToken() {
-        return "Bearer " + StandInApiServer.tokenOf(UUID.randomUUID().toString());
+        return "Bearer " + FakeApiServer.tokenOf(UUID.randomUUID().toString());
     }
 
     private static String proofOf(JsonNode joined, String base64) {

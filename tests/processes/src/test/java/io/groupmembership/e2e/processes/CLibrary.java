@@ -21,7 +21,7 @@ public final class CLibrary {
     }
 
     private static Path compile(String name, Path output, String... options) throws IOException, InterruptedException {
-        Path source = Home.PATH.resolve("tests/processes/src/test/c/" + name + ".c");
+        Path source = BuildHome.PATH.resolve("tests/processes/src/test/c/" + name + ".c");
         List<String> command =
                 new ArrayList<>(List.of("cc", "-O1", "-o", output.toString(), source.toString(), "-ldl"));
         command.addAll(List.of(options));

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose application does not work neither leads nor gets requests, although its agent answers. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"cc", "python"})
 class CheckIT {
     @TempDir
@@ -44,7 +44,7 @@ class CheckIT {
         Group group = new Group(cluster, "hanging");
         WebServer a = WebServer.join(directory, cluster, group, "a");
         await("the check has been refused")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> a.agent().output().contains("\" 404 "));
         assertThat(group.view().hasNonNull("leader")).isFalse();
         awaitServing(group, List.of(), a);
@@ -75,7 +75,7 @@ class CheckIT {
 
         cluster.apis().getFirst().post(group.member("a"), Map.of("drained", true));
 
-        await().atMost(Nodes.LIMIT).until(() -> a.probes().get("/serving").status() == 503);
+        await().atMost(Nodes.TIMEOUT).until(() -> a.probes().get("/serving").status() == 503);
     }
 
     @Test
@@ -102,7 +102,7 @@ class CheckIT {
         WebServer a = WebServer.join(directory, cluster, group, "a", "--while-leader", "--check-start", "1s");
 
         await("a second run")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> a.agent()
                                 .output()
                                 .lines()
@@ -131,7 +131,7 @@ class CheckIT {
 
         await("both stay out for four leases")
                 .during(Duration.ofSeconds(12))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .failFast(() -> !group.view().equals(empty))
                 .until(() -> true);
 
@@ -157,7 +157,7 @@ class CheckIT {
 
     /** Waits until Prometheus's list of targets and the probes agree on who gets requests. */
     private static void awaitServing(Group group, List<WebServer> serving, WebServer... others) {
-        await().atMost(Nodes.LIMIT).untilAsserted(() -> {
+        await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
             JsonNode targets =
                     cluster.apis().getFirst().get(group.path() + "/prometheus").json();
             assertThat(targets.isArray()).isTrue();

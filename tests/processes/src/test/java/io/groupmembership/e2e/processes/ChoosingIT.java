@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.client.Shards;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** People choose where the work runs, with real agents and commands. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class ChoosingIT {
     @TempDir
@@ -41,7 +41,7 @@ class ChoosingIT {
         cluster = ProcessCluster.create(directory).startAll();
 
         // for the last test: a member preempts only after it has stood by for 30 s, and the other tests run meanwhile
-        Group group = new Group(cluster, "ranked").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "ranked").withPolicy(Group.SLOW_HEARTBEATS);
         assertThat(gm("policy", "ranked", "--preempt").out()).contains("takes the lead back");
         AgentProcess a = join("ranked", "a", "--while-leader", "--priority", "9");
         passedOver = join("ranked", "b", "--while-leader");
@@ -73,13 +73,13 @@ class ChoosingIT {
 
     private static void awaitOutput(AgentProcess agent, String text) {
         await(agent.id() + " prints " + text)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(agent::output, out -> out.contains(text));
     }
 
     @Test
     void theLeadMovesToTheNamedMember() throws Exception {
-        new Group(cluster, "named").withPolicy(Group.PATIENT);
+        new Group(cluster, "named").withPolicy(Group.SLOW_HEARTBEATS);
         AgentProcess a = join("named", "a", "--while-leader");
         AgentProcess b = join("named", "b", "--while-leader");
         AgentProcess c = join("named", "c", "--while-leader");
@@ -102,13 +102,13 @@ class ChoosingIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void theBestMemberIsNextAndTakesTheLeadBackIfThePolicySaysSo() throws Exception {
-        await().atMost(ProcessCluster.LIMIT.multipliedBy(2)).until(preferred::output, out -> out.contains("works"));
+        await().atMost(ProcessCluster.TIMEOUT.multipliedBy(2)).until(preferred::output, out -> out.contains("works"));
         assertThat(passedOver.output()).doesNotContain("leading");
     }
 
     @Test
     void twoOfThreeMembersAreActiveAndADrainWaitsForTheSpareOne() throws Exception {
-        new Group(cluster, "active").withPolicy(Group.PATIENT);
+        new Group(cluster, "active").withPolicy(Group.SLOW_HEARTBEATS);
         gm("shards", "active", "--count", "2");
         awaitWork(join("active", "a", "--per-shard", "--max-shards", "1"));
         awaitWork(join("active", "b", "--per-shard", "--max-shards", "1"));
@@ -125,7 +125,7 @@ class ChoosingIT {
 
     @Test
     void theNextCopyStartsWithoutTheLeaseIfAnAgentIsKilled() throws Exception {
-        Group group = new Group(cluster, "killed").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "killed").withPolicy(Group.SLOW_HEARTBEATS);
         AgentProcess a = join("killed", "a", "--while-leader");
         AgentProcess standby = join("killed", "b", "--while-leader");
         AgentProcess c = join("killed", "c", "--while-leader");
@@ -149,7 +149,7 @@ class ChoosingIT {
                 .contains("a is not missing heartbeats, so it stays");
 
         a.signal(Signal.KILL);
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .until(() -> gm("members", "declared").out(), out -> out.contains("silent"));
 
         assertThat(gm("declare-dead", "declared", "a").err())
@@ -165,7 +165,7 @@ class ChoosingIT {
         AgentProcess a = join("back", "a", "--while-leader");
         awaitWork(a);
         a.signal(Signal.STOP);
-        await().atMost(ProcessCluster.LIMIT).until(() -> gm("members", "back").out(), out -> out.contains("silent"));
+        await().atMost(ProcessCluster.TIMEOUT).until(() -> gm("members", "back").out(), out -> out.contains("silent"));
 
         a.signal(Signal.CONT);
 
@@ -199,7 +199,7 @@ class ChoosingIT {
 
     @Test
     void aJavaApplicationTakesNoMoreShardsThanItAsksFor() throws Exception {
-        new Group(cluster, "few").withPolicy(Group.PATIENT);
+        new Group(cluster, "few").withPolicy(Group.SLOW_HEARTBEATS);
         gm("shards", "few", "--count", "4");
         String api = "127.0.0.1:" + FreePorts.next();
         AgentProcess.join(directory, cluster.urls(), "few", "a", "--listen", api)
@@ -215,7 +215,7 @@ class ChoosingIT {
             @Override
             public void stop(int shard) {}
         })) {
-            await().atMost(ProcessCluster.LIMIT).until(() -> !started.isEmpty());
+            await().atMost(ProcessCluster.TIMEOUT).until(() -> !started.isEmpty());
 
             assertThat(gm("shards", "few").out()).containsPattern("a +\\S+ +1 ");
             assertThat(started).hasSize(1);

@@ -3,7 +3,7 @@ package io.groupmembership.e2e.processes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A headless Chromium with one page, driven by its DevTools protocol over loopback. */
-public final class Chromium implements Started.Part {
+public final class Chromium implements StartedResources.Part {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LISTENS = "DevTools listening on ";
 
     private final Process process;
@@ -64,19 +64,20 @@ public final class Chromium implements Started.Part {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            String browser =
-                    CompletableFuture.supplyAsync(() -> address(process)).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            String browser = CompletableFuture.supplyAsync(() -> address(process))
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             HttpClient client = HttpClient.newHttpClient();
             URI pages = URI.create("http://" + URI.create(browser).getAuthority() + "/json/list");
             String list = client.send(
-                            HttpRequest.newBuilder(pages).timeout(LIMIT).build(), HttpResponse.BodyHandlers.ofString())
+                            HttpRequest.newBuilder(pages).timeout(TIMEOUT).build(),
+                            HttpResponse.BodyHandlers.ofString())
                     .body();
             Listener listener = new Listener();
             WebSocket socket = client.newWebSocketBuilder()
-                    .connectTimeout(LIMIT)
+                    .connectTimeout(TIMEOUT)
                     .buildAsync(URI.create(page(JSON.readTree(list))), listener)
-                    .get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            Chromium chromium = Started.add(new Chromium(process, socket, listener));
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Chromium chromium = StartedResources.add(new Chromium(process, socket, listener));
             chromium.call("Runtime.enable", Map.of());
             chromium.call("Log.enable", Map.of());
             return chromium;
@@ -135,8 +136,8 @@ public final class Chromium implements Started.Part {
         listener.waiting.put(id, answer);
         ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
         message.set("params", JSON.valueToTree(parameters));
-        socket.sendText(message.toString(), true).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        return answer.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        socket.sendText(message.toString(), true).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static final class Listener implements WebSocket.Listener {
@@ -185,7 +186,7 @@ public final class Chromium implements Started.Part {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         try {
-            boolean _ = process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            boolean _ = process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class ClientMemoryIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String GROUP = "/v1/namespaces/default/groups/g";
     private static final String KEYS = "/v1/namespaces/default/kv";
     private static final String NODE = "node-1";
@@ -72,7 +72,7 @@ class ClientMemoryIT {
         members = new ServerSocket(0, 4_096, InetAddress.getLoopbackAddress());
         Thread.startVirtualThread(this::answerProbes);
         // only the second compiler encrypts quickly
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH)
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH)
                 .with(
                         "-XX:TieredStopAtLevel=" + (tls ? 4 : 1),
                         // so that a crowd of this size exceeds the room for answers
@@ -89,10 +89,10 @@ class ClientMemoryIT {
             cluster.useTls();
         }
         cluster.startAll();
-        cluster.awaitReady(LIMIT.multipliedBy(3));
+        cluster.awaitReady(TIMEOUT.multipliedBy(3));
         if (tls) {
             sockets = ReloadingTls.of(
-                            TlsFiles.in(cluster.directory().tls().set().directory("admin")))
+                            TlsFiles.in(cluster.directory().tls().certificates().directory("admin")))
                     .sslContext()
                     .getSocketFactory();
         }
@@ -129,7 +129,7 @@ class ClientMemoryIT {
 
         repeat(kinds, rounds);
 
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             Use after = useAtRest();
             assertThat(after.descriptors).as("descriptors").isLessThanOrEqualTo(before.descriptors + 3);
             // pools start their threads when they first need them
@@ -183,7 +183,7 @@ class ClientMemoryIT {
         });
         kinds.add(() -> {
             // the aborted one of the round before may still be running
-            await().atMost(LIMIT)
+            await().atMost(TIMEOUT)
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> ask("GET /v1/backup", "").startsWith("HTTP/1.1 200"));
@@ -246,7 +246,7 @@ class ClientMemoryIT {
     // ---- what the node uses
 
     private Use useAtRest() throws Exception {
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(metric("gm_watchers|gm_http_memory_used_bytes\\{use=\"(?!connections)"))
                     .as("memory of clients")
                     .isZero();
@@ -354,7 +354,7 @@ class ClientMemoryIT {
         Socket socket = sockets.createSocket();
         socket.setSoLinger(true, 0);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) LIMIT.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return socket;
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clocks that are set, and machines that were suspended, as one process sees them. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("cc")
 class ClockIT {
@@ -26,12 +26,12 @@ class ClockIT {
     @TempDir
     static Path directory;
 
-    private static SetClocks clocks;
+    private static AdjustableClocks clocks;
     private static ProcessCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        clocks = SetClocks.make(directory);
+        clocks = AdjustableClocks.make(directory);
         cluster = ProcessCluster.ofJava(clocks.javaOfNodes(), directory).startAll();
     }
 
@@ -39,7 +39,7 @@ class ClockIT {
         long number = view.get("view").asLong();
         await("the view stays")
                 .during(LONGER_THAN_A_REMOVAL)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> group.view().get("view").asLong() == number);
     }
 
@@ -74,7 +74,7 @@ class ClockIT {
         clocks.suspendFor("sleeper", Duration.ofHours(8));
 
         await("it is a member again")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> sleeper.output()
                                 .lines()
                                 .filter(line -> line.startsWith("member "))

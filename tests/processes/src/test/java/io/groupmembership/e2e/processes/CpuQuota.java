@@ -36,6 +36,6 @@ record CpuQuota(Path directory) {
 
     /** Call this after the process was killed. */
     void remove() {
-        await().atMost(Nodes.LIMIT).until(() -> directory.toFile().delete() || Files.notExists(directory));
+        await().atMost(Nodes.TIMEOUT).until(() -> directory.toFile().delete() || Files.notExists(directory));
     }
 }

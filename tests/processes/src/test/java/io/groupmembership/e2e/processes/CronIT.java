@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A job that several machines start with {@code --or-skip} runs on one of them. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class CronIT {
     private static final int SKIPPED = 75;
@@ -56,7 +56,7 @@ class CronIT {
         /** The machines on which it ran; waits for the first. */
         List<String> runs() {
             return await("a run of " + group)
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> Files.readAllLines(file()), runs -> !runs.isEmpty());
         }
@@ -111,10 +111,10 @@ class CronIT {
 
     @Test
     void theAgentsJarsAloneCanRunAJob(@TempDir Path copy) throws Exception {
-        Path jar = copy.resolve("sidecar/target").resolve(Home.agentJar().getFileName());
+        Path jar = copy.resolve("sidecar/target").resolve(BuildHome.agentJar().getFileName());
         Files.createDirectories(jar.getParent());
-        Files.copy(Home.agentJar(), jar);
-        Files.createSymbolicLink(jar.resolveSibling("lib"), Home.agentJar().resolveSibling("lib"));
+        Files.copy(BuildHome.agentJar(), jar);
+        Files.createSymbolicLink(jar.resolveSibling("lib"), BuildHome.agentJar().resolveSibling("lib"));
 
         AgentProcess agent = AgentProcess.ofBuild(
                 copy,

@@ -20,13 +20,13 @@ record CrowdProcess(Process process) {
 
     /** The command that runs the agents of the build below this root. */
     static List<String> agentsOf(Path home, int members, String... arguments) {
-        Path agent = Home.agentJar(home);
+        Path agent = BuildHome.agentJar(home);
         // a heap that has to grow would pause all agents for seconds
         int megabytes = 1_024 + members / 12;
         return Stream.concat(
                         Stream.of(
                                 NodeLaunch.currentJava().toString(),
-                                "@" + Home.PATH.resolve("cli/bench/jvm.args"),
+                                "@" + BuildHome.PATH.resolve("cli/bench/jvm.args"),
                                 "-Xms" + megabytes + "m",
                                 "-Xmx" + (megabytes + 2_048) + "m",
                                 "-Xmn512m",
@@ -45,7 +45,7 @@ record CrowdProcess(Process process) {
                                 "-cp",
                                 agent
                                         + File.pathSeparator
-                                        + Home.PATH.resolve("cli/bench/target/groupmembership-bench.jar"),
+                                        + BuildHome.PATH.resolve("cli/bench/target/groupmembership-bench.jar"),
                                 "io.groupmembership.bench.ScriptedCrowd"),
                         Stream.of(arguments))
                 .toList();

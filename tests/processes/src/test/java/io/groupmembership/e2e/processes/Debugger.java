@@ -26,7 +26,7 @@ final class Debugger implements AutoCloseable {
                 .orElseThrow();
         Map<String, Connector.Argument> arguments = connector.defaultArguments();
         Objects.requireNonNull(arguments.get("pid")).setValue(String.valueOf(pid));
-        Objects.requireNonNull(arguments.get("timeout")).setValue(String.valueOf(ProcessCluster.LIMIT.toMillis()));
+        Objects.requireNonNull(arguments.get("timeout")).setValue(String.valueOf(ProcessCluster.TIMEOUT.toMillis()));
         process = connector.attach(arguments);
     }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** What a node gets in a pod with the operator's defaults. It is read from the shipped files, so it follows them. */
 public final class DefaultPod {
     private static final Path CLUSTERS =
-            Home.PATH.resolve("crds/src/main/resources/io/groupmembership/crds/groupmembershipclusters.yaml");
+            BuildHome.PATH.resolve("crds/src/main/resources/io/groupmembership/crds/groupmembershipclusters.yaml");
 
     private DefaultPod() {}
 
@@ -41,11 +41,11 @@ public final class DefaultPod {
 
     /**
      * Today's node with the JVM arguments of its image, as {@code deploy/images/build} puts them together. The JVM
-     * sizes itself for the pod's memory limit, and {@link NodeStrain} checks that it stays below. A cgroup would also
+     * sizes itself for the pod's memory limit, and {@link NodeMemoryUsage} checks that it stays below. A cgroup would also
      * count the node's files, because the volumes of a rig are in memory.
      */
     public static NodeLaunch launch() throws IOException {
-        return launch(Home.PATH);
+        return launch(BuildHome.PATH);
     }
 
     /** The same for the node of the build below this root. */
@@ -56,13 +56,13 @@ public final class DefaultPod {
         arguments.add("-XX:MaxRAM=" + memoryMegabytes() + "m");
         // the image's directory does not exist here
         arguments.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
-        arguments.add(NodeStrain.LOG_TRANSFERS);
+        arguments.add(NodeMemoryUsage.LOG_TRANSFERS);
         NodeLaunch built = NodeLaunch.ofHome(home);
         return new NodeLaunch(built.java(), built.nodeJar(), Optional.empty(), built.aotCache(), arguments);
     }
 
     private static List<String> arguments(String file) throws IOException {
-        return Files.readAllLines(Home.PATH.resolve(file)).stream()
+        return Files.readAllLines(BuildHome.PATH.resolve(file)).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
     }

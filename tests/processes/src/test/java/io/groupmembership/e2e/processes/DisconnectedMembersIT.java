@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * do it. Refusals and outages stop nothing once they are over.
  */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class DisconnectedMembersIT {
     private static final int STREAMS = 20;
@@ -74,7 +74,7 @@ class DisconnectedMembersIT {
 
     @TestFactory
     List<DynamicTest> theOnlyServerOfAMemberIsFrozen() throws Exception {
-        Trials trials = new Trials(cluster, directory);
+        FailoverTrials trials = new FailoverTrials(cluster, directory);
         String frozen = cluster.url(FROZEN).toString();
         trials.add("next-leader-without-http", trial -> {
             AgentProcess a = trial.join("a");
@@ -114,13 +114,13 @@ class DisconnectedMembersIT {
         cluster.pause(FROZEN);
         await("the other nodes take writes")
                 .ignoreExceptions()
-                .untilAsserted(() -> new Group(cluster, "probe").withPolicy(Group.PATIENT));
+                .untilAsserted(() -> new Group(cluster, "probe").withPolicy(Group.SLOW_HEARTBEATS));
         return trials.start();
     }
 
     @TestFactory
     List<DynamicTest> watchersOfAnotherNamespaceTakeAllStreams() throws Exception {
-        Trials trials = new Trials(cluster, directory);
+        FailoverTrials trials = new FailoverTrials(cluster, directory);
         for (NodeApi node : cluster.apis()) {
             assertThatIOException()
                     .isThrownBy(() -> {
@@ -137,7 +137,7 @@ class DisconnectedMembersIT {
 
     @TestFactory
     List<DynamicTest> theClusterWasFull() throws Exception {
-        Trials trials = new Trials(cluster, directory);
+        FailoverTrials trials = new FailoverTrials(cluster, directory);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<Integer> status : threads.invokeAll(
                     Collections.<Callable<Integer>>nCopies(FILLERS, this::createGroupsUntilRefused))) {
@@ -163,7 +163,8 @@ class DisconnectedMembersIT {
         NodeApi node = cluster.apis().getFirst();
         while (true) {
             Group group = new Group(cluster, "filler-" + UUID.randomUUID());
-            int status = node.put(group.path() + "/policy", Group.PATIENT).status();
+            int status =
+                    node.put(group.path() + "/policy", Group.SLOW_HEARTBEATS).status();
             if (status == 200) {
                 fillers.add(group);
             } else if (status != 503) {
@@ -174,9 +175,9 @@ class DisconnectedMembersIT {
 
     @TestFactory
     List<DynamicTest> allNodesAreDownForAWhile() throws Exception {
-        Trials trials = new Trials(cluster, directory);
+        FailoverTrials trials = new FailoverTrials(cluster, directory);
         CountDownLatch back = new CountDownLatch(1);
-        Trial.Step awaitNodes =
+        FailoverTrial.Step awaitNodes =
                 () -> assertThat(back.await(RESTART_TIMEOUT.plus(OUTAGE).toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
         trials.add("program-ends-in-an-outage", trial -> {

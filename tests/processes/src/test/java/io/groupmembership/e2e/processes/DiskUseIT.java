@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node keeps does not grow with what has happened: old segments and old snapshots go. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class DiskUseIT {
     private static final int SNAPSHOT_ENTRIES = 200;
@@ -44,7 +44,7 @@ class DiskUseIT {
 
         for (String nodeId : cluster.nodeIds()) {
             await("old files of " + nodeId + " are gone")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .untilAsserted(() -> {
                         RaftFiles files = cluster.files(nodeId);
                         List<Path> closed = files.closedSegments();
@@ -61,7 +61,7 @@ class DiskUseIT {
 
     /** One after the other, so that each is an entry of its own. */
     private static void churn(ProcessCluster cluster) throws Exception {
-        Group group = new Group(cluster, "churn").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "churn").withPolicy(Group.SLOW_HEARTBEATS);
         NodeApi node = cluster.api(cluster.leader());
         for (int i = 0; i < CHANGES_A_ROUND / 2; i++) {
             group.join(node, "m", "127.0.0.1:9", "tcp");
@@ -74,7 +74,7 @@ class DiskUseIT {
         assertThat(admin.post("/v1/raft/leader", Map.of("nodeId", nodeId)).status())
                 .isLessThan(300);
         await(nodeId + " leads")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> cluster.leader().equals(nodeId));
     }
 

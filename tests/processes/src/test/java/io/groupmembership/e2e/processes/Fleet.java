@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Thousands of members in one process, at two ports in turn. Each answers heartbeats by the rules that an agent follows,
  * and knows when its lease has run out; those that are killed all fall silent at one instant.
  */
-final class Fleet implements Started.Part {
+final class Fleet implements StartedResources.Part {
     private static final int BATCH = 1_000;
     private static final int SOCKET_BYTES = 4 * 1024 * 1024;
     private static final long SWEEP_MILLIS = 20;
@@ -98,7 +98,7 @@ final class Fleet implements Started.Part {
 
     /** Joins as many as asked, through all nodes, and waits until each of them holds a lease. */
     static Fleet join(Group group, int count) throws IOException, InterruptedException {
-        Fleet fleet = Started.add(new Fleet(group));
+        Fleet fleet = StartedResources.add(new Fleet(group));
         Thread.ofPlatform().daemon().name("fleet").start(fleet::run);
         List<NodeApi> nodes = group.nodes().apis();
         for (int begin = 0; begin < count; begin += BATCH) {
@@ -129,7 +129,7 @@ final class Fleet implements Started.Part {
     }
 
     void awaitLeases() {
-        await("all members hold a lease").atMost(ProcessCluster.LIMIT).until(() -> leases() == living().size());
+        await("all members hold a lease").atMost(ProcessCluster.TIMEOUT).until(() -> leases() == living().size());
     }
 
     // ---- what is asked of it

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * One fleet of members lives through what happens to nodes and to the network, and nobody is removed; then some of it
  * dies at one instant, then all. With {@code -Dgm.soak} it is 10,000 members at 5 s x 3, and takes an hour.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 @Needs({"root", "iptables"})
@@ -175,7 +175,7 @@ class FleetFaultsIT {
         cluster.kill(victim);
 
         await("all are taken over")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> fleet.allTakenOverSince(killedNanos, watched::contains));
         System.out.printf(
                 "a node killed: its %d members pinged by others within %.2f s%n",
@@ -219,7 +219,7 @@ class FleetFaultsIT {
         drop("--sport", pingsAreLost ? udpPort : memberPort, "--dport", pingsAreLost ? memberPort : udpPort);
 
         await("another node watches them")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> monitoredBy(node).stream().noneMatch(FleetFaultsIT::isOfTheSecondPort));
         passes(INTERVAL.multipliedBy(MISSES));
         nobodyWasRemoved((pingsAreLost ? "pings" : "acks") + " between one node and half of the members lost");
@@ -249,7 +249,8 @@ class FleetFaultsIT {
             ports.add(Integer.valueOf(udpPort(nodeId)));
         }
         double droppedBefore = dropped();
-        Flood flood = Flood.begin(ports, List.copyOf(fleet.living().values()), perSecond);
+        DatagramFlood flood =
+                DatagramFlood.begin(ports, List.copyOf(fleet.living().values()), perSecond);
         long beginNanos = System.nanoTime();
 
         passes(INTERVAL.multipliedBy(MISSES + 2));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.Limits;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.concurrent.Semaphore;
  * Lets the members of a {@link Fleet} take shards. Each follows its own stream, as an agent does, and releases what is
  * recalled at once.
  */
-final class FleetShards implements Started.Part {
+final class FleetShards implements StartedResources.Part {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DATA = "data: ";
 
@@ -43,7 +43,7 @@ final class FleetShards implements Started.Part {
     }
 
     static FleetShards of(Group group, Fleet fleet) {
-        FleetShards all = Started.add(new FleetShards(group));
+        FleetShards all = StartedResources.add(new FleetShards(group));
         List<NodeApi> nodes = group.nodes().apis();
         fleet.living().forEach((id, incarnation) -> {
             NodeApi node = nodes.get(all.threads.size() % nodes.size());

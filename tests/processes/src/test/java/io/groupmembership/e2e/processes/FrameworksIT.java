@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
@@ -33,16 +33,16 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The manual's applications for Spring Boot and Quarkus, built outside the checkout from the libraries of a release. They
  * use Java 17 if {@code gm test} has found one.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("java17")
 class FrameworksIT {
-    private static final Path SPRING = Home.PATH.resolve("docs/spring.md");
+    private static final Path SPRING = BuildHome.PATH.resolve("docs/spring.md");
     private static final String REPORT = "src/main/java/example/Report.java";
     private static final String JAVA_HOME =
             Objects.requireNonNullElse(System.getenv("GM_JAVA17_HOME"), System.getProperty("java.home"));
-    private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
-    private static final Duration START_LIMIT = Duration.ofMinutes(3);
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     /** Not the user's own, because Maven would keep our libraries of this version for good. */
     private static final Path REPOSITORY = Path.of(
@@ -92,7 +92,7 @@ class FrameworksIT {
 
     @BeforeAll
     static void start() throws Exception {
-        String pack = Home.PATH.resolve("deploy/packages/libraries").toString();
+        String pack = BuildHome.PATH.resolve("deploy/packages/libraries").toString();
         Program.run(directory, pack, ourProperty("revision"), directory + "/libraries.tar.gz");
         Program.run(directory, "rm", "-rf", REPOSITORY + "/io/groupmembership");
         cluster = ProcessCluster.create(directory).startAll();
@@ -123,9 +123,9 @@ class FrameworksIT {
         assertThat(web.get("/actuator/health").text()).contains("\"status\":\"UP\"");
         if (!cloud.equals("none")) {
             application.awaitOutput("leading with token " + group.token());
-            Group payments = new Group(cluster, "payments").withPolicy(Group.PATIENT);
+            Group payments = new Group(cluster, "payments").withPolicy(Group.SLOW_HEARTBEATS);
             payments.join(group.node(), "shop-" + boot, "127.0.0.1:" + port, "tcp");
-            await().atMost(ProcessCluster.LIMIT)
+            await().atMost(ProcessCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(web.get("/order").text()).startsWith("paid at"));
             group.node().post(payments.member("shop-" + boot), Map.of("drained", true));
         }
@@ -135,7 +135,7 @@ class FrameworksIT {
     @Test
     void aQuarkusApplicationRunsItsMethodOnlyOnTheLeader(@TempDir Path project) throws Exception {
         String pom = QUARKUS_POM.replace("QUARKUS", ourProperty("quarkus.platform.version"));
-        build(project, pom, Home.PATH.resolve("docs/clients.md"));
+        build(project, pom, BuildHome.PATH.resolve("docs/clients.md"));
         Handover group = Handover.prepare(cluster, directory, "quarkus");
 
         aHandoverWaitsForTheRunningCall(group, start(project, group, "target/quarkus-app/quarkus-run.jar"));
@@ -181,12 +181,13 @@ class FrameworksIT {
     }
 
     private static String ourProperty(String name) throws IOException {
-        Matcher value = Pattern.compile("<" + name + ">(.*?)<").matcher(Files.readString(Home.PATH.resolve("pom.xml")));
+        Matcher value =
+                Pattern.compile("<" + name + ">(.*?)<").matcher(Files.readString(BuildHome.PATH.resolve("pom.xml")));
         assertThat(value.find()).as(name).isTrue();
         return value.group(1);
     }
 
-    private record Program(Process process, Path log) implements Started.Part {
+    private record Program(Process process, Path log) implements StartedResources.Part {
         static Program start(Path in, Map<String, String> variables, List<String> command) throws IOException {
             Path log = Files.createTempFile(directory, "program-", ".log");
             ProcessBuilder builder = new ProcessBuilder(command)
@@ -195,7 +196,7 @@ class FrameworksIT {
                     .redirectOutput(log.toFile());
             builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
             builder.environment().putAll(variables);
-            return Started.add(new Program(builder.start(), log));
+            return StartedResources.add(new Program(builder.start(), log));
         }
 
         static void run(Path in, String... command) throws IOException, InterruptedException {
@@ -203,7 +204,7 @@ class FrameworksIT {
                     in,
                     Map.of("JAVA_HOME", JAVA_HOME, "MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
                     List.of(command));
-            boolean ended = program.process.waitFor(BUILD_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            boolean ended = program.process.waitFor(BUILD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(ended && program.process.exitValue() == 0)
                     .as(program::lastWords)
                     .isTrue();
@@ -214,7 +215,7 @@ class FrameworksIT {
         }
 
         void awaitOutput(String text) throws IOException {
-            await(text).atMost(START_LIMIT).until(() -> output().contains(text) || !process.isAlive());
+            await(text).atMost(START_TIMEOUT).until(() -> output().contains(text) || !process.isAlive());
             assertThat(output()).contains(text);
         }
 

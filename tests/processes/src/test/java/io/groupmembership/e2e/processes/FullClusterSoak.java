@@ -7,7 +7,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.Limits;
 import java.io.IOException;
 import java.net.URI;
@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Takes a cluster of {@code gm up} with the default heap through every operation, and prints the time and the memory
  * of each. Its state takes a tenth of the budget, or all of it.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class FullClusterSoak {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @TempDir
     Path directory;
@@ -53,22 +53,22 @@ class FullClusterSoak {
             up();
             Nodes nodes = () -> running.stream().map(this::api).toList();
             AgedState aged = new AgedState(nodes, listener.address()).age(share).fill(share);
-            Ballast ballast = new Ballast(api(1), listener.address());
+            LargeMembers ballast = new LargeMembers(api(1), listener.address());
             var _ = ballast.joinUpTo(share == 1 ? Limits.DEFAULT_MAX_MEMBERS : 7_200);
 
             measure("restart", () -> {
                 process(3).destroyForcibly();
-                await().atMost(PATIENCE).until(() -> !isReady(3));
+                await().atMost(TIMEOUT).until(() -> !isReady(3));
                 awaitReady(3);
             });
-            table.addFirst(aged + ", " + ballast.members() + " members: " + Ballast.limit(api(1), "memory")
-                    + Ballast.limit(api(1), "disk"));
+            table.addFirst(aged + ", " + ballast.members() + " members: " + LargeMembers.limit(api(1), "memory")
+                    + LargeMembers.limit(api(1), "disk"));
             catchUp();
             measure("add", () -> join(4, "add"));
             // without its identity, the node does not start again
             Files.delete(Path.of(data(), "node-2", "identity.json"));
             process(2).destroyForcibly();
-            await().atMost(PATIENCE).until(() -> Files.readString(log(2)).contains("has no identity.json"));
+            await().atMost(TIMEOUT).until(() -> Files.readString(log(2)).contains("has no identity.json"));
             measure("replace", () -> join(2, "replace"));
             measure("remove", () -> gm("nodes", "remove", "node-1", "--data", data()));
             running = List.of(2, 3, 4);
@@ -115,7 +115,7 @@ class FullClusterSoak {
         long end = raft(1, "commitIndex");
         measure(
                 "catch up by snapshot",
-                () -> await().atMost(PATIENCE).ignoreExceptions().until(() -> raft(3, "appliedIndex") >= end));
+                () -> await().atMost(TIMEOUT).ignoreExceptions().until(() -> raft(3, "appliedIndex") >= end));
         assertThat(raft(3, "snapshotIndex")).isGreaterThan(missed);
         assertThat(Files.readString(log(1)) + Files.readString(log(2)))
                 .containsPattern("sent the snapshot .* to node-3");
@@ -136,8 +136,8 @@ class FullClusterSoak {
                 .orElseThrow();
         gm("down", "--data", data());
         Process first = start(survivor);
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> raft(4, "appliedIndex") > 0);
-        measure("recover, with a wait of " + Ballast.LEASE.toSeconds() + " s for the leases", () -> {
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> raft(4, "appliedIndex") > 0);
+        measure("recover, with a wait of " + LargeMembers.LEASE.toSeconds() + " s for the leases", () -> {
             GmRun.Running recovery = GmRun.start(
                     directory,
                     Map.of(),
@@ -164,7 +164,8 @@ class FullClusterSoak {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(4).toFile()))
                 .start();
-        return Started.add(new GmRun.Running("node-4", process, log(4), log(4))).process();
+        return StartedResources.add(new GmRun.Running("node-4", process, log(4), log(4)))
+                .process();
     }
 
     private void measure(String name, Operation operation) throws Exception {
@@ -172,7 +173,7 @@ class FullClusterSoak {
             // resets the peak of its resident memory
             Files.writeString(Path.of("/proc/" + node.pid() + "/clear_refs"), "5");
         }
-        NodeStrain strain = NodeStrain.of(
+        NodeMemoryUsage strain = NodeMemoryUsage.of(
                 IntStream.rangeClosed(1, 4).mapToObj(this::log).toList(),
                 () -> processes("").map(ProcessHandle::pid).toList());
         long startNanos = System.nanoTime();
@@ -203,7 +204,7 @@ class FullClusterSoak {
     }
 
     private void awaitReady(int node) {
-        await().atMost(PATIENCE).until(() -> isReady(node));
+        await().atMost(TIMEOUT).until(() -> isReady(node));
     }
 
     private boolean isReady(int node) throws InterruptedException {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A full disk makes a node stop acknowledging, never forget. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("root")
 class FullDiskIT {
@@ -55,7 +55,7 @@ class FullDiskIT {
 
     private static void fillTheDiskOf(String victim, String role) throws Exception {
         // given
-        Group group = new Group(cluster, "full-" + role).withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "full-" + role).withPolicy(Group.SLOW_HEARTBEATS);
         group.join(cluster.apis().getFirst(), "before", "127.0.0.1:9", "tcp");
         NodeApi other = cluster.api(cluster.otherThan(victim));
         SmallDisk disk = Objects.requireNonNull(DISKS.get(victim));
@@ -67,7 +67,7 @@ class FullDiskIT {
             String key = "/v1/namespaces/default/kv/" + role + "/" + i % 10;
             String value = value(i);
             Answer put = await("a majority")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> other.putText(key, value), answer -> answer.status() < 300);
             acknowledged.put(key, put.header("ETag") + value);
             assertThat(i).as("writes until the disk is full").isLessThan(300);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people type, from the launcher to the nodes that it starts. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("cc")
 class GmCommandIT {
@@ -36,7 +36,7 @@ class GmCommandIT {
     private static List<NodeApi> nodes = List.of();
 
     /** Whatever a test has left running behind {@code gm up}. */
-    private record Up(Path data) implements Started.Part {
+    private record Up(Path data) implements StartedResources.Part {
         @Override
         public void end() {
             try {
@@ -65,7 +65,7 @@ class GmCommandIT {
         nodes = ports.stream()
                 .map(node -> new NodeApi(URI.create("http://127.0.0.1:" + node.http())))
                 .toList();
-        Started.add(new Up(data()));
+        StartedResources.add(new Up(data()));
 
         GmRun up = upAgain();
 
@@ -170,7 +170,7 @@ class GmCommandIT {
             GmRun.Running watch =
                     GmRun.start(directory, environment(), "watch", "plain", "--events", "2", "-o", "json");
             await("the watch has begun")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> watch.outText().lines().count() == 1);
 
             ends.close();

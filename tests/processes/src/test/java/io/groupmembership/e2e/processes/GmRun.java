@@ -1,6 +1,6 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param status the exit status
  */
 public record GmRun(int status, String out, String err) {
-    private static final long LIMIT_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     public static GmRun of(Path directory, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
@@ -25,7 +25,7 @@ public record GmRun(int status, String out, String err) {
     }
 
     static Running start(Path directory, Map<String, String> environment, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(Home.gm().toString()));
+        List<String> command = new ArrayList<>(List.of(BuildHome.gm().toString()));
         command.addAll(List.of(arguments));
         Path out = Files.createTempFile(directory, "gm-", ".out");
         Path err = Files.createTempFile(directory, "gm-", ".err");
@@ -39,13 +39,13 @@ public record GmRun(int status, String out, String err) {
         // a test checks that the nodes get it
         builder.environment().put("GM_NODE_JAVA_OPTIONS", "-XX:-UsePerfData");
         builder.environment().putAll(environment);
-        return Started.add(new Running(String.join(" ", arguments), builder.start(), out, err));
+        return StartedResources.add(new Running(String.join(" ", arguments), builder.start(), out, err));
     }
 
     /** One that has not ended yet. */
-    record Running(String arguments, Process process, Path out, Path err) implements Started.Part {
+    record Running(String arguments, Process process, Path out, Path err) implements StartedResources.Part {
         GmRun await() throws IOException, InterruptedException {
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("gm " + arguments + " does not end");
             }
             return new GmRun(process.exitValue(), outText(), Files.readString(err, StandardCharsets.UTF_8));

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short case of the guarantees for the lead and for shards. A frozen agent can't tell its application anything. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("essential")
 class GuaranteesIT {
     @TempDir
@@ -45,10 +45,10 @@ class GuaranteesIT {
         Group group = new Group(cluster, "applications");
         Candidates candidates = Candidates.of(group, cluster.urls(), directory);
         endings.add(candidates::end);
-        candidates.join(Home.PATH, "a", Readers.ALL);
+        candidates.join(BuildHome.PATH, "a", Readers.ALL);
         candidates.divide(8);
         candidates.awaitShards();
-        candidates.join(Home.PATH, "b", Readers.ALL);
+        candidates.join(BuildHome.PATH, "b", Readers.ALL);
         candidates.divide(8);
         Candidate frozen = candidates.awaitLeader();
 
@@ -62,7 +62,7 @@ class GuaranteesIT {
                         .distinct())
                 .hasSizeGreaterThanOrEqualTo(2);
         assertThat(candidates.awaitLeader()).isNotSameAs(frozen);
-        await("each shard has started twice").atMost(Nodes.LIMIT).until(() -> candidates.shardHandovers() >= 16);
+        await("each shard has started twice").atMost(Nodes.TIMEOUT).until(() -> candidates.shardHandovers() >= 16);
         frozen.revive();
         group.awaitView("it is back", view -> view.get("members").size() == 2);
         candidates.awaitShards();

@@ -2,7 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -18,20 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The guides to leading print what they say, with each block typed into a terminal of its own. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "jq", "pkill", "haproxy", "go", "python-tools"})
 class GuidesIT {
-    private static final Path DOCS = Home.PATH.resolve("docs");
+    private static final Path DOCS = BuildHome.PATH.resolve("docs");
 
     @TempDir
     static Path directory;
 
-    private static OwnMachine machine;
+    private static IsolatedMachine machine;
 
     @BeforeAll
     static void start() throws Exception {
-        machine = OwnMachine.start(directory);
-        Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
+        machine = IsolatedMachine.start(directory);
+        Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         Terminal.open(machine.inside(), directory).type(new ManualCommand("./gm up", "ready in 5.6 s"));
     }
 
@@ -78,7 +78,7 @@ class GuidesIT {
             assertThat(Files.readAllLines(ManualFile.save(page, program, directory)))
                     .hasSizeLessThan(30);
         }
-        String pack = Home.PATH.resolve("deploy/packages/sources").toString();
+        String pack = BuildHome.PATH.resolve("deploy/packages/sources").toString();
         Toolchains.run(directory, pack, language, "groupmembership-VERSION-" + language + ".tar.gz");
         for (ManualCommand command : ManualCommand.below(page, "Install").getFirst()) {
             Toolchains.run(directory, settings, "bash", "-c", command.text());

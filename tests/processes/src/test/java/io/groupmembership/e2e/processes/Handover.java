@@ -21,7 +21,7 @@ import java.util.Map;
 record Handover(NodeApi node, Group group, String agent, long token) {
     static Handover prepare(ProcessCluster cluster, Path directory, String name)
             throws IOException, InterruptedException {
-        Group group = new Group(cluster, name).withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, name).withPolicy(Group.SLOW_HEARTBEATS);
         String listen = "127.0.0.1:" + FreePorts.next();
         long token = AgentProcess.join(directory, cluster.urls(), name, "leader", "--listen", listen, "--pass-through")
                 .incarnation();
@@ -43,7 +43,7 @@ record Handover(NodeApi node, Group group, String agent, long token) {
     }
 
     void awaitNextLeader() {
-        await("the standby leads").atMost(ProcessCluster.LIMIT).until(this::hasMoved);
+        await("the standby leads").atMost(ProcessCluster.TIMEOUT).until(this::hasMoved);
     }
 
     private boolean hasMoved() throws IOException, InterruptedException {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * runs, and if all of them do.
  */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"cc", "python", "haproxy"})
 class HaproxyIT {
     /** A lease that no test outlives, so a handover proves that the polls got no promise. */
@@ -100,7 +100,7 @@ class HaproxyIT {
                     WebServer.join(directory, cluster, group, id, options).heal();
             if (!whileLeader) {
                 // they lead in the order in which they become ready
-                await().atMost(Nodes.LIMIT)
+                await().atMost(Nodes.TIMEOUT)
                         .until(() -> server.probes().get("/serving").status() == 200);
             }
             servers.add(server);
@@ -117,7 +117,7 @@ class HaproxyIT {
         NodeApi haproxy = new NodeApi(URI.create("http://127.0.0.1:" + port));
         List<String> answers = new ArrayList<>();
         await("only " + id + " answers")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> {
                     for (int i = 0; i < STREAK; i++) {

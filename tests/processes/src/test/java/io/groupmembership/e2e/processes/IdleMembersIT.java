@@ -2,7 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent of an idle member holds no connection, and still learns all that concerns it. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class IdleMembersIT {
     private static final String ESTABLISHED = "01";
@@ -28,7 +28,7 @@ class IdleMembersIT {
     void anIdleMemberSurvivesItsMonitorJoinsAgainAndTakesTheLead(@TempDir Path directory) throws Exception {
         ProcessCluster cluster =
                 ProcessCluster.create(directory, "-Dgm.election-timeout=1s").startAll();
-        Trial trial = new Trial(cluster, "idle", directory);
+        FailoverTrial trial = new FailoverTrial(cluster, "idle", directory);
         AgentProcess leader = trial.join("leader");
         AgentProcess next = trial.join("next");
         AgentProcess idle = trial.join("idle");
@@ -58,7 +58,7 @@ class IdleMembersIT {
     }
 
     /** Empty during an election. */
-    private static String monitorOf(Trial trial, AgentProcess agent) throws IOException, InterruptedException {
+    private static String monitorOf(FailoverTrial trial, AgentProcess agent) throws IOException, InterruptedException {
         return trial.node()
                 .get(trial.group().path())
                 .json()

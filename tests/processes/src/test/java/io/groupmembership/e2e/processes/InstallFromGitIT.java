@@ -38,7 +38,7 @@ class InstallFromGitIT {
 
     @Test
     void pipInstallsThePackageWithItsTypes() throws Exception {
-        Path page = Home.PATH.resolve("docs/python.md");
+        Path page = BuildHome.PATH.resolve("docs/python.md");
         Toolchains.run(application, "python3", "-m", "venv", "venv");
 
         type(page, Toolchains.pipSettings(), ". venv/bin/activate");
@@ -62,7 +62,7 @@ class InstallFromGitIT {
 
     @Test
     void goFetchesTheModule() throws Exception {
-        Path page = Home.PATH.resolve("docs/go.md");
+        Path page = BuildHome.PATH.resolve("docs/go.md");
         ManualFile.save(page, "worker.go", application);
         Toolchains.run(application, "go", "mod", "init", "worker");
         // Go insists on https, which git translates. Neither may reach a network, or change the user's settings

@@ -33,7 +33,7 @@ public record Journal(Path file) {
 
     /** The command of a writer. */
     public List<String> writer(String kind) {
-        return List.of(Home.PATH.resolve("tests/writer").toString(), file.toString(), kind);
+        return List.of(BuildHome.PATH.resolve("tests/writer").toString(), file.toString(), kind);
     }
 
     List<Line> lines() throws IOException {

@@ -10,7 +10,7 @@ import io.groupmembership.client.RefusedException;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library for keys, leaders' writes and streams of keys, on three processes. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class KeyLibraryIT {
     private static final byte[] ONE = "one".getBytes(UTF_8);
@@ -48,7 +48,7 @@ class KeyLibraryIT {
     }
 
     private static KeyValues keys(Stream<String> nodeIds) {
-        return KeyValues.ofNodes(nodeIds.map(cluster::url).toList(), "default").withTimeout(Nodes.LIMIT);
+        return KeyValues.ofNodes(nodeIds.map(cluster::url).toList(), "default").withTimeout(Nodes.TIMEOUT);
     }
 
     private static KeyValues keys() {
@@ -78,7 +78,7 @@ class KeyLibraryIT {
     @Test
     void everyNodeRefusesTheWriteOfAFormerLeader() throws Exception {
         try (Listener site = new Listener()) {
-            Group group = new Group(cluster, "jobs").withPolicy(Group.PATIENT);
+            Group group = new Group(cluster, "jobs").withPolicy(Group.SLOW_HEARTBEATS);
             NodeApi api = cluster.apis().getFirst();
             long a = group.join(api, "a", site.address(), "tcp");
             long b = group.join(api, "b", site.address(), "tcp");
@@ -145,7 +145,7 @@ class KeyLibraryIT {
                 .resolve("/v1/namespaces/default/kv?watch=true&prefix=watched/")
                 .toURL()
                 .openConnection();
-        connection.setReadTimeout((int) Nodes.LIMIT.toMillis());
+        connection.setReadTimeout((int) Nodes.TIMEOUT.toMillis());
         connection.setRequestProperty("Last-Event-ID", lastId);
         try (InputStream body = connection.getInputStream()) {
             EventStream stream = new EventStream(body);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The key-value store over three processes, one of which dies. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class KeyValueIT {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
@@ -94,7 +94,7 @@ class KeyValueIT {
         }
         for (String nodeId : cluster.nodeIds()) {
             await("a snapshot on " + nodeId)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> !cluster.files(nodeId).snapshots().isEmpty());
         }
         cluster.killAll();
@@ -112,7 +112,7 @@ class KeyValueIT {
     /** Asks until the node can answer. */
     private static void assertSameAnswer(String nodeId, String path, String[] headers, Answer wanted)
             throws IOException {
-        Answer again = await().atMost(ProcessCluster.LIMIT)
+        Answer again = await().atMost(ProcessCluster.TIMEOUT)
                 .until(() -> cluster.api(nodeId).putText(path, "first", headers), answer -> answer.status() != 503);
         assertThat(again.status()).as("%s", again).isEqualTo(wanted.status());
         assertThat(again.header("ETag")).isEqualTo(wanted.header("ETag"));

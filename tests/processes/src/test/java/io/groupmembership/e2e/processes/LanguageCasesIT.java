@@ -49,7 +49,7 @@ class LanguageCasesIT extends Scenarios {
         long first = a.probe().awaitStart(1);
         await("the term outlasts a lease")
                 .during(Duration.ofSeconds(5))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> a.probe().token() == first);
         assertThat(a.probe().lines("stopping")).isEmpty();
 
@@ -76,7 +76,7 @@ class LanguageCasesIT extends Scenarios {
 
         probe.awaitLine("stopped", 1);
         agent("a", port, Map.of());
-        await("a new token").atMost(Nodes.LIMIT).until(() -> probe.token() > first);
+        await("a new token").atMost(Nodes.TIMEOUT).until(() -> probe.token() > first);
     }
 
     @ParameterizedTest
@@ -112,7 +112,7 @@ class LanguageCasesIT extends Scenarios {
         drain("a", true);
 
         await("the failure is logged")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> a.errors().contains("can't be stopped"));
         assertStandsBy(b);
     }
@@ -140,12 +140,12 @@ class LanguageCasesIT extends Scenarios {
         createGroup(ENDLESS);
         Application a = join("a", language, Kind.TOKEN, Manner.CLEAN);
         long first = a.agent().incarnation();
-        await("a leads").atMost(Nodes.LIMIT).until(() -> a.probe().token() == first);
+        await("a leads").atMost(Nodes.TIMEOUT).until(() -> a.probe().token() == first);
         ProbeProcess b = join("b", language, Kind.LEAD, Manner.CLEAN).probe();
 
         drain("a", true);
 
-        await("a stands by").atMost(Nodes.LIMIT).until(() -> a.probe().token() == 0);
+        await("a stands by").atMost(Nodes.TIMEOUT).until(() -> a.probe().token() == 0);
         assertStandsBy(b);
         a.probe().tell("close");
         assertThat(b.awaitStart(1)).isGreaterThan(first);
@@ -180,7 +180,7 @@ class LanguageCasesIT extends Scenarios {
 
     /** Returns the beginning of the answer. */
     private static String watch(Socket stream) throws IOException {
-        stream.setSoTimeout((int) Nodes.LIMIT.toMillis());
+        stream.setSoTimeout((int) Nodes.TIMEOUT.toMillis());
         stream.getOutputStream()
                 .write("GET /v1/self?watch=true HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
         return new String(stream.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.UTF_8);
@@ -258,7 +258,7 @@ class LanguageCasesIT extends Scenarios {
     @ParameterizedTest
     @EnumSource
     void aProgramReadsTheView(Language language) throws Exception {
-        createGroup(Group.PATIENT);
+        createGroup(Group.SLOW_HEARTBEATS);
         Application a = join("a", language, Kind.TOKEN, Manner.CLEAN);
         agent("b", FreePorts.next(), Map.of("GM_METADATA", "zone=eu-1"));
         group.join(node(), "c", "127.0.0.1:" + FreePorts.next(), "tcp");

@@ -92,7 +92,7 @@ class LanguageWorkIT extends Scenarios {
 
     private void awaitOutput(String command, String text) {
         await(text)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 GmRun.of(directory, Map.of(), command, group.name(), "--server", cluster.urls())
                                         .toString())
@@ -154,7 +154,7 @@ class LanguageWorkIT extends Scenarios {
     private static void assertStandsByForALease(ProbeProcess probe) {
         await("it stands by")
                 .during(Duration.ofSeconds(6))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .failFast(() -> !probe.lines("start").isEmpty())
                 .until(() -> probe.token() == 0);
     }
@@ -181,7 +181,7 @@ class LanguageWorkIT extends Scenarios {
                     .isEqualTo(17);
 
             await("the error")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> named.errors().contains("the job report can't run: upgrade the agent"));
             assertStandsBy(named);
         } finally {
@@ -251,10 +251,10 @@ class LanguageWorkIT extends Scenarios {
         ProbeProcess a = probe(new Settings(language, Kind.JOB, Manner.CLEAN), port);
         long first = a.awaitStart(1);
         ProbeProcess b = join("b", language, Kind.JOB, Manner.CLEAN).probe();
-        await("the command").atMost(Nodes.LIMIT).until(() -> agent.output().contains("running"));
+        await("the command").atMost(Nodes.TIMEOUT).until(() -> agent.output().contains("running"));
 
         agent.terminate();
-        await("the signal").atMost(Nodes.LIMIT).until(() -> agent.output().contains("signalled"));
+        await("the signal").atMost(Nodes.TIMEOUT).until(() -> agent.output().contains("signalled"));
         JsonNode view = group.awaitView(
                 "a is not ready", one -> !one.at("/members/0/ready").asBoolean(true));
         assertThat(view.at("/members/0/drained").asBoolean()).isFalse();
@@ -326,7 +326,7 @@ class LanguageWorkIT extends Scenarios {
     @ParameterizedTest
     @EnumSource
     void aWatchHasEveryViewInOrderAlsoAfterABreak(Language language) throws Exception {
-        createGroup(Group.PATIENT);
+        createGroup(Group.SLOW_HEARTBEATS);
         int port = FreePorts.next();
         AgentProcess agent = agent("a", port, Map.of());
         ProbeProcess probe = probe(new Settings(language, Kind.SHARDS, Manner.CLEAN), port);

@@ -14,7 +14,7 @@ final class Launcher {
         Path built = directory.resolve("built");
         Path program = directory.resolve("gm-launcher");
         Process build = new ProcessBuilder(
-                        Home.PATH.resolve("sidecar/launcher/build").toString(), "--sanitize", built.toString())
+                        BuildHome.PATH.resolve("sidecar/launcher/build").toString(), "--sanitize", built.toString())
                 .redirectErrorStream(true)
                 .start();
         String said = String.join("\n", build.inputReader().lines().toList());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of pods, beside real agents that are set up like sidecars. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("cc")
 class LauncherIT {
@@ -112,7 +112,7 @@ class LauncherIT {
     }
 
     private static int exitCode(Process launcher) throws InterruptedException {
-        assertThat(launcher.waitFor(ProcessCluster.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(launcher.waitFor(ProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("it has ended")
                 .isTrue();
         return launcher.exitValue();
@@ -128,12 +128,12 @@ class LauncherIT {
     }
 
     private void awaitLines(String... lines) {
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(read("lines")).containsExactly(lines));
     }
 
     private void awaitGrowingTokens(int count) throws IOException {
-        await().atMost(ProcessCluster.LIMIT).until(() -> read("tokens").size() >= count);
+        await().atMost(ProcessCluster.TIMEOUT).until(() -> read("tokens").size() >= count);
         assertThat(read("tokens").stream().map(Long::valueOf).toList())
                 .isSorted()
                 .doesNotHaveDuplicates();
@@ -340,7 +340,7 @@ class LauncherIT {
 
     @Test
     void aSmallerTokenEndsTheLauncherInsteadOfResigningForEver() throws Exception {
-        long ends = BootClock.system().nanos() + ProcessCluster.LIMIT.toNanos();
+        long ends = BootClock.system().nanos() + ProcessCluster.TIMEOUT.toNanos();
         String event = "data: {\"incarnation\":%d,\"leader\":true,\"clock\":\"boottime\",\"terminateAtBoottimeNanos\":"
                 + ends + ",\"killAtBoottimeNanos\":" + (ends + 1) + "}\n\n";
         try (ServerSocket sidecar = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {

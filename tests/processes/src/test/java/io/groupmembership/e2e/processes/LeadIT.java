@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.FreePorts;
@@ -29,14 +29,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lead as applications see it, with real nodes, agents and leases. With -Dgm.soak=true it also times handovers. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class LeadIT {
     private static final boolean SOAK = Boolean.getBoolean("gm.soak");
     /** A lease that no test outlives, so a handover proves that the promise was given back. */
     private static final Map<String, Integer> ENDLESS = Map.of("intervalMillis", 30_000, "misses", 10);
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     static Path directory;
@@ -105,20 +105,20 @@ class LeadIT {
         }
 
         void awaitAllLeasesLead() {
-            await().atMost(LIMIT)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             leases.stream().allMatch(lease -> lease.leadership().isPresent()));
         }
 
         Gain nextGain() throws InterruptedException {
-            Gain gain = gains.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            Gain gain = gains.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             return Objects.requireNonNull(gain, () -> "the application of " + agent.id() + " does not get the lead");
         }
 
         /** Waits for a plain answer "you lead", and returns the time until which it is valid. */
         long promisedUntil() {
             return await(agent.id() + " leads")
-                    .atMost(LIMIT)
+                    .atMost(TIMEOUT)
                     .until(
                             () -> api.get("/v1/self").json(),
                             self -> self.get("leader").asBoolean())
@@ -187,7 +187,7 @@ class LeadIT {
         Group group = new Group(cluster, "ended").withPolicy(ENDLESS);
         Member a = new Member(group, "a", cluster.urls(), "--", "sh", "-c", "echo running; exec sleep 600");
         Member b = new Member(group, "b").listening();
-        await().atMost(LIMIT).until(() -> a.agent.output().contains("running"));
+        await().atMost(TIMEOUT).until(() -> a.agent.output().contains("running"));
         a.promisedUntil();
 
         a.agent.terminate();
@@ -216,7 +216,7 @@ class LeadIT {
 
     @Test
     void anAgentWithoutALeaseNeverSaysThatItLeads() throws Exception {
-        Group group = new Group(cluster, "unleased").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "unleased").withPolicy(Group.SLOW_HEARTBEATS);
         Member a = new Member(
                 group,
                 "a",
@@ -231,7 +231,7 @@ class LeadIT {
         a.amend(Map.of("metadata", Map.of("v", "2")));
         long view = group.view().get("view").asLong();
 
-        JsonNode self = await().atMost(LIMIT)
+        JsonNode self = await().atMost(TIMEOUT)
                 .until(
                         () -> a.api.get("/v1/self").json(),
                         one -> one.get("view").asLong() == view);
@@ -248,7 +248,7 @@ class LeadIT {
         long promised = a.promisedUntil();
 
         a.drain();
-        await("b leads").atMost(LIMIT).pollInterval(Duration.ofMillis(200)).until(() -> {
+        await("b leads").atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).until(() -> {
             a.amend(Map.of("metadata", Map.of("at", Long.toString(System.nanoTime()))));
             return !b.gains.isEmpty();
         });
@@ -264,14 +264,15 @@ class LeadIT {
         Member b = new Member(group, "b", relay.url()).listening();
         a.amend(Map.of("metadata", Map.of("v", "2")));
         long view = group.view().get("view").asLong();
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .until(() -> b.api.get("/v1/self").json().get("view").asLong() == view);
 
         relay.silence();
         a.amend(Map.of("drained", true));
 
         assertThat(b.nextGain().token()).isEqualTo(b.agent.incarnation());
-        await().atMost(LIMIT).until(b.agent::output, out -> out.contains("the event stream is behind the heartbeats"));
+        await().atMost(TIMEOUT)
+                .until(b.agent::output, out -> out.contains("the event stream is behind the heartbeats"));
     }
 
     @Test

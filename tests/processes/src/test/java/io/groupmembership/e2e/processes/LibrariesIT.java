@@ -16,7 +16,7 @@ import io.groupmembership.client.spring.Leadership;
 import io.groupmembership.client.stork.GroupmembershipConfiguration;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.testing.FreePorts;
@@ -51,7 +51,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
 /** The libraries for applications, in front of real nodes and agents. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class LibrariesIT {
     @TempDir
     static Path directory;
@@ -92,7 +92,7 @@ class LibrariesIT {
     private static MembershipClient client() {
         return MembershipClient.builder()
                 .servers(nodes())
-                .timeout(ProcessCluster.LIMIT)
+                .timeout(ProcessCluster.TIMEOUT)
                 .build();
     }
 
@@ -123,7 +123,7 @@ class LibrariesIT {
             watch.onChange(view -> views.add(view.view()));
             await("it leads").until(() -> lease.leadership().isPresent());
             assertThat(lease.leadership()).contains(incarnation);
-            assertThat(watch.awaitView(ProcessCluster.LIMIT).members()).hasSize(1);
+            assertThat(watch.awaitView(ProcessCluster.TIMEOUT).members()).hasSize(1);
 
             AgentProcess second = AgentProcess.join(directory, cluster.urls(), group.name(), "b");
             second.incarnation();
@@ -144,7 +144,7 @@ class LibrariesIT {
 
     @Test
     void storkAndSpringFindTheMembersThatAreToGetWork() throws Exception {
-        Group group = new Group(cluster, "shop").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "shop").withPolicy(Group.SLOW_HEARTBEATS);
         NodeApi node = cluster.apis().getFirst();
         group.join(node, "one", "127.0.0.1:9001", "tcp");
         group.join(node, "two", "127.0.0.1:9002", "tcp");
@@ -179,7 +179,7 @@ class LibrariesIT {
 
     @Test
     void springsBalancerFollowsADrainWithWebFluxAndAListOfServers() throws Exception {
-        Group group = new Group(cluster, "balanced").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "balanced").withPolicy(Group.SLOW_HEARTBEATS);
         group.join(cluster.apis().getFirst(), "four", "127.0.0.1:9001", "tcp");
         group.join(cluster.apis().getFirst(), "six", "[::1]:9002", "tcp");
         client().drain("balanced", "six");
@@ -232,11 +232,11 @@ class LibrariesIT {
         try (ConfigurableApplicationContext spring = spring("groupmembership.agent=" + group.agent())) {
             Job job = spring.getBean(Job.class);
             List<Object> events = spring.getBean(SpringApplication.class).events;
-            await().atMost(ProcessCluster.LIMIT).until(() -> !events.isEmpty());
+            await().atMost(ProcessCluster.TIMEOUT).until(() -> !events.isEmpty());
 
             job.run(() -> {
                 group.drainLeader();
-                await().atMost(ProcessCluster.LIMIT).until(() -> events.contains(new Leadership.Lost(group.token())));
+                await().atMost(ProcessCluster.TIMEOUT).until(() -> events.contains(new Leadership.Lost(group.token())));
                 group.assertLeadStays();
             });
 
@@ -273,7 +273,7 @@ class LibrariesIT {
                 .isInstanceOf(NotLeaderException.class);
         List<Optional<KeyValues.Entry>> heard = new CopyOnWriteArrayList<>();
         try (KeyWatch watch = client.keys().watch("a/", (_, entry) -> heard.add(entry))) {
-            watch.awaitKeys(ProcessCluster.LIMIT);
+            watch.awaitKeys(ProcessCluster.TIMEOUT);
             assertThat(heard).containsExactly(direct.get("a/b"));
             direct.put("other", value);
             assertThat(client.keys().compareAndDelete("a/b", version)).isTrue();
@@ -284,7 +284,7 @@ class LibrariesIT {
         assertThat(client.view("later")).isEmpty();
         assertThatThrownBy(() -> client.drain("passing", "a")).isInstanceOf(RefusedException.class);
         try (GroupWatch later = client.watch("later")) {
-            assertThat(later.awaitView(ProcessCluster.LIMIT).members()).isEmpty();
+            assertThat(later.awaitView(ProcessCluster.TIMEOUT).members()).isEmpty();
             cluster.apis()
                     .getFirst()
                     .post("/v1/namespaces/mall/groups/later/members", Group.joiner("b", "127.0.0.1:9001", "tcp"));

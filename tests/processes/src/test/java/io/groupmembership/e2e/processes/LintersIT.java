@@ -57,7 +57,7 @@ class LintersIT {
     @Test
     void thePythonPackageHasTheVersionOfTheRelease() throws IOException {
         Matcher revision =
-                Pattern.compile("<revision>([0-9.]+)").matcher(Files.readString(Home.PATH.resolve("pom.xml")));
+                Pattern.compile("<revision>([0-9.]+)").matcher(Files.readString(BuildHome.PATH.resolve("pom.xml")));
 
         assertThat(revision.find()).isTrue();
         assertThat(Files.readAllLines(Toolchains.PYTHON.resolve("pyproject.toml")))

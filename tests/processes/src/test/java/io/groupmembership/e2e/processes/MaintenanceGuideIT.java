@@ -2,7 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,16 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The guide to maintenance works as it is written. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "python"})
 class MaintenanceGuideIT {
     @Test
     void theWorkMovesOnlyWhenItIsToldTo(@TempDir Path directory) throws Exception {
-        Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
-        Terminal terminal = Terminal.open(OwnMachine.start(directory).inside(), directory);
+        Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
+        Terminal terminal = Terminal.open(IsolatedMachine.start(directory).inside(), directory);
         for (String heading :
                 List.of("Set it up", "Move the work", "Reboot a machine", "Upgrade the agents", "Stop the nodes")) {
-            for (List<ManualCommand> block : ManualCommand.below(Home.PATH.resolve("docs/maintenance.md"), heading)) {
+            for (List<ManualCommand> block :
+                    ManualCommand.below(BuildHome.PATH.resolve("docs/maintenance.md"), heading)) {
                 terminal.type(block);
             }
         }

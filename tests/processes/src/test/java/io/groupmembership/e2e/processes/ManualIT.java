@@ -2,7 +2,7 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,24 +16,24 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's commands, typed one after the other as they stand there, print what the manual says. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "python", "pkill"})
 class ManualIT {
-    private static final Path DOCS = Home.PATH.resolve("docs");
+    private static final Path DOCS = BuildHome.PATH.resolve("docs");
 
     @TempDir
     static Path directory;
 
-    private static Terminal terminal(OwnMachine machine) throws IOException {
+    private static Terminal terminal(IsolatedMachine machine) throws IOException {
         return Terminal.open(machine.inside(), directory);
     }
 
     @Test
     void theExampleOfTheReadmeRunsOnBothMembers(@TempDir Path own) throws Exception {
-        OwnMachine machine = OwnMachine.start(own);
-        Files.createSymbolicLink(own.resolve("gm"), Home.gm());
+        IsolatedMachine machine = IsolatedMachine.start(own);
+        Files.createSymbolicLink(own.resolve("gm"), BuildHome.gm());
         Matcher example = Pattern.compile("(?s)## Without Kubernetes\n.*?```sh\n(.*?)```")
-                .matcher(Files.readString(Home.PATH.resolve("README.md")));
+                .matcher(Files.readString(BuildHome.PATH.resolve("README.md")));
         assertThat(example.find()).isTrue();
         Terminal terminal = Terminal.open(machine.inside(), own);
 
@@ -47,8 +47,8 @@ class ManualIT {
 
     @Test
     void oneReaderTakesTheFirstStepsCallsTheApiAndRestoresABackup() throws Exception {
-        OwnMachine machine = OwnMachine.start(directory);
-        Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
+        IsolatedMachine machine = IsolatedMachine.start(directory);
+        Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         List<Terminal> terminals = new ArrayList<>();
         for (String heading : List.of("Run a cluster", "Ask what happened", "Add a server without an agent")) {
             for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("start.md"), heading)) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,10 +19,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent costs the same in a large group as in a small one. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class ManyAgentsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -42,9 +42,10 @@ class ManyAgentsIT {
         Fleet.join(group, 2_000);
 
         long view = group.view().get("view").asLong();
-        await().atMost(LIMIT).until(() -> api.get("/v1/self").json().get("view").asLong() >= view);
+        await().atMost(TIMEOUT)
+                .until(() -> api.get("/v1/self").json().get("view").asLong() >= view);
         leader.terminate();
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .until(() -> api.get("/v1/self").json().get("leader").asBoolean());
         System.out.println("the standby has received " + relay.receivedBytes() + " bytes");
         assertThat(relay.receivedBytes()).isLessThan(20_000);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents and plain programs come, go, and are killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class MembersIT {
     /** More than the time in which a silent member of a quick group is removed. */
@@ -56,7 +56,7 @@ class MembersIT {
         cluster = ProcessCluster.create(directory).startAll();
         // their tests come last, so that the others run while they wait
         twins = Duplicates.start(new Group(cluster, "twins").withPolicy(Group.QUICK), "t");
-        impatient = Duplicates.start(new Group(cluster, "impatient").withPolicy(Group.PATIENT), "i");
+        impatient = Duplicates.start(new Group(cluster, "impatient").withPolicy(Group.SLOW_HEARTBEATS), "i");
     }
 
     private static AgentProcess agent(Group group, String id, String... more) throws IOException {
@@ -175,7 +175,7 @@ class MembersIT {
         assertThat(group.awaitRemoval("t").get("reason").asText()).isEqualTo("replaced");
         await("no ping-pong")
                 .during(LONGER_THAN_A_REMOVAL)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> second.isAlive() && group.view().equals(view));
     }
 
@@ -186,7 +186,7 @@ class MembersIT {
         Group group = impatient.group();
         AgentProcess second = impatient.second();
         await("the second waits for its place")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> second.output().contains("waiting until the lease of another process"));
 
         // when
@@ -215,7 +215,7 @@ class MembersIT {
             assertThat(Group.incarnations(both)).isEqualTo(joined);
             await("both stay")
                     .during(LONGER_THAN_A_REMOVAL)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> group.view().equals(both));
 
             // when
@@ -254,7 +254,7 @@ class MembersIT {
             // then
             await("it stays out")
                     .during(LONGER_THAN_A_REMOVAL)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> group.view().get("members").isEmpty());
         }
     }
@@ -278,7 +278,7 @@ class MembersIT {
                     .isEqualTo(201);
             await("it stays")
                     .during(LONGER_THAN_A_REMOVAL)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> group.view().get("members").size() == 1);
 
             // when

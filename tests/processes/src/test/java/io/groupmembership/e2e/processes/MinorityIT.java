@@ -9,7 +9,7 @@ import io.groupmembership.client.GroupWatch;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader is cut off from the other nodes, with half of the members on its side; clients reach all of them. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "iptables"})
 class MinorityIT {
     private static final int MEMBERS = 200;
@@ -48,7 +48,7 @@ class MinorityIT {
     private static ProcessCluster cluster;
 
     /** A watch of the client library, which ends with the test class. */
-    private record Library(GroupWatch watch) implements Started.Part {
+    private record Library(GroupWatch watch) implements StartedResources.Part {
         @Override
         public void end() {
             watch.close();
@@ -88,15 +88,15 @@ class MinorityIT {
                 .map(cluster::url)
                 .toList();
         GroupWatch moving = GroupWatch.ofNodes(minorityFirst, group.namespace(), group.name());
-        Started.add(new Library(moving));
-        moving.awaitView(ProcessCluster.LIMIT);
+        StartedResources.add(new Library(moving));
+        moving.awaitView(ProcessCluster.TIMEOUT);
         GmRun.Running command = gmWatch(group, minorityFirst);
 
         // when
         List<PacketFilter> cut = cutOff(minority, majority, fleet.port(ITS));
 
         // then
-        await("our half").atMost(ProcessCluster.LIMIT).until(() -> {
+        await("our half").atMost(ProcessCluster.TIMEOUT).until(() -> {
             saysNothingElseThan(before, alone.get(group.path()));
             return Group.incarnations(ours.view()).equals(fleet.at(OURS));
         });
@@ -115,10 +115,10 @@ class MinorityIT {
         assertThat(reason).isEqualTo("crashed");
         long newest = after.get("view").asLong();
         await("GroupWatch at another node")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> moving.view().orElseThrow().view() == newest);
         await("gm watch at another node")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> command.outText().contains("\"view\":" + newest + ","));
 
         // when
@@ -135,7 +135,7 @@ class MinorityIT {
         GmRun.Running command =
                 GmRun.start(directory, Map.of(), "watch", group.name(), "-o", "json", "--server", servers);
         await("the first view of gm watch")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !command.outText().isEmpty());
         return command;
     }

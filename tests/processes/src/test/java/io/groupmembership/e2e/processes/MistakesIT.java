@@ -9,7 +9,7 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people do by mistake to a single node on their machine. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class MistakesIT {
     @TempDir
@@ -40,13 +40,13 @@ class MistakesIT {
     private final String server = "http://127.0.0.1:" + port;
     private final NodeApi api = new NodeApi(URI.create(server));
 
-    private record Node(Process process, Path log) implements Started.Part {
+    private record Node(Process process, Path log) implements StartedResources.Part {
         String said() throws IOException {
             return Files.readString(log);
         }
 
         int exitStatus() throws InterruptedException {
-            assertThat(process.waitFor(Nodes.LIMIT)).isTrue();
+            assertThat(process.waitFor(Nodes.TIMEOUT)).isTrue();
             return process.exitValue();
         }
 
@@ -69,10 +69,10 @@ class MistakesIT {
         Path log = Files.createTempFile(directory, "node", ".log");
         ProcessBuilder builder = new ProcessBuilder(
                         NodeLaunch.currentJava().toString(),
-                        "@" + Home.PATH.resolve("node/jvm.args"),
+                        "@" + BuildHome.PATH.resolve("node/jvm.args"),
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
-                        Home.PATH
+                        BuildHome.PATH
                                 .resolve("node/target/quarkus-app/quarkus-run.jar")
                                 .toString())
                 .redirectErrorStream(true)
@@ -85,13 +85,13 @@ class MistakesIT {
                         "GM_BIND", "127.0.0.1",
                         "GM_DATA_DIR", data().toString(),
                         "GM_BASE_PORT", String.valueOf(basePort)));
-        return Started.add(new Node(builder.start(), log));
+        return StartedResources.add(new Node(builder.start(), log));
     }
 
     private Node startFormed(Map<String, String> environment) throws Exception {
         Node node = start(port, environment);
         await("the node is formed")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> gm("nodes", "form", "node-1", "--at", "127.0.0.1:" + (port + 40))
                                 .status()
                         == 0);
@@ -100,7 +100,10 @@ class MistakesIT {
     }
 
     private void awaitReady() {
-        await("the node is ready").atMost(Nodes.LIMIT).ignoreExceptions().until(() -> status("/q/health/ready") == 200);
+        await("the node is ready")
+                .atMost(Nodes.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> status("/q/health/ready") == 200);
     }
 
     private int status(String path) throws IOException, InterruptedException {
@@ -145,7 +148,7 @@ class MistakesIT {
         assertThat(Tool.status("rm", "-r", data().toString())).isZero();
 
         AtomicInteger acknowledged = new AtomicInteger();
-        await("a write is refused").atMost(Nodes.LIMIT).until(() -> {
+        await("a write is refused").atMost(Nodes.TIMEOUT).until(() -> {
             boolean refused = put("k" + acknowledged.get(), "v") == 503;
             acknowledged.addAndGet(refused ? 0 : 1);
             return refused;
@@ -168,7 +171,7 @@ class MistakesIT {
         startFormed(Map.of());
         // the node rewrites this file after each look at its log, and needs two whole looks to know the open segment
         Set<ByteBuffer> records = new HashSet<>();
-        await("the node has looked at its log").atMost(Nodes.LIMIT).until(() -> {
+        await("the node has looked at its log").atMost(Nodes.TIMEOUT).until(() -> {
             records.add(ByteBuffer.wrap(Files.readAllBytes(data().resolve("raft.reached"))));
             return records.size() > 3;
         });
@@ -177,7 +180,7 @@ class MistakesIT {
         assertThat(Tool.status("sh", "-c", "cd \"$0\"; " + replace, data().toString()))
                 .isZero();
 
-        await("a write is refused").atMost(Nodes.LIMIT).until(() -> put("k", "v") == 503);
+        await("a write is refused").atMost(Nodes.TIMEOUT).until(() -> put("k", "v") == 503);
         assertThat(gm("check").out()).contains("was replaced by another file");
     }
 
@@ -204,21 +207,21 @@ class MistakesIT {
         assertThat(gm("check").out()).contains(mistakes).doesNotContain("chmod");
 
         Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        await().atMost(Nodes.LIMIT).until(() -> gm("check").out().contains("chmod o-rx " + data()));
+        await().atMost(Nodes.TIMEOUT).until(() -> gm("check").out().contains("chmod o-rx " + data()));
         System.out.println(gm("check"));
     }
 
     @Test
     void watchersThatReturnLateNoticeThatTheClusterIsAnotherOne() throws Exception {
         Node first = startFormed(Map.of());
-        Group web = new Group(() -> List.of(api), "web").withPolicy(Group.PATIENT);
+        Group web = new Group(() -> List.of(api), "web").withPolicy(Group.SLOW_HEARTBEATS);
         put("config/a", "old");
         put("config/b", "old");
         web.join(api, "old", "127.0.0.1:9", "tcp");
         Map<String, String> environment = Map.of("GM_SERVER", server);
         GmRun.Running keys = GmRun.start(directory, environment, "kv", "watch", "--prefix", "config/");
         GmRun.Running views = GmRun.start(directory, environment, "watch", "web");
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() ->
                         keys.outText().contains("config/b") && !views.outText().isEmpty());
         List<Long> watchers = List.of(keys.process().pid(), views.process().pid());
@@ -227,7 +230,7 @@ class MistakesIT {
         first.end();
         assertThat(Tool.status("rm", "-r", data().toString())).isZero();
         startFormed(Map.of());
-        web.withPolicy(Group.PATIENT);
+        web.withPolicy(Group.SLOW_HEARTBEATS);
         put("config/a", "new");
         web.join(api, "new", "127.0.0.1:9", "tcp");
         for (int i = 0; i < 200; i++) {
@@ -235,7 +238,7 @@ class MistakesIT {
         }
         Signal.CONT.to(watchers);
 
-        await().atMost(Nodes.LIMIT).untilAsserted(() -> {
+        await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
             assertThat(keys.outText()).containsPattern("config/a .* new").contains("delete   config/b");
             assertThat(views.outText()).containsPattern("reset: .*new");
         });

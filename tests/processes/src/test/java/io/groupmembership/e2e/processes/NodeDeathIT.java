@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.e2e.chaos.WrittenKeys;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
+import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes are killed, stopped and paused; what was acknowledged stays, and nobody is told what is not so. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 class NodeDeathIT {
@@ -72,7 +72,7 @@ class NodeDeathIT {
 
     private static void awaitAllReady() {
         for (String nodeId : cluster.nodeIds()) {
-            await(nodeId + " is ready").atMost(ProcessCluster.LIMIT).until(() -> cluster.isReady(nodeId));
+            await(nodeId + " is ready").atMost(ProcessCluster.TIMEOUT).until(() -> cluster.isReady(nodeId));
         }
     }
 
@@ -104,7 +104,7 @@ class NodeDeathIT {
 
             // then
             await("the node is seen dead, and without members")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> !node(dead).get("live").asBoolean()
                             && node(dead).get("members").asInt() == 0);
             JsonNode after = group.view();
@@ -117,7 +117,7 @@ class NodeDeathIT {
                     .doesNotContain(dead);
             await("their new monitors reach them")
                     .during(Duration.ofSeconds(3))
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> group.view().get("view").equals(before.get("view")));
 
             // when
@@ -125,7 +125,7 @@ class NodeDeathIT {
 
             // then
             await("it is live again and has members again")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> node(dead).get("live").asBoolean()
                             && node(dead).get("members").asInt() > 0);
             assertThat(group.view().get("view")).isEqualTo(before.get("view"));
@@ -144,9 +144,9 @@ class NodeDeathIT {
 
     @Test
     void noAcknowledgedJoinIsLostOrAppliedTwiceWhenTheLeaderIsKilled() throws Exception {
-        Group group = new Group(cluster, "stream-kill").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "stream-kill").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinStream joins = new JoinStream(group).start();
+        JoinWorkload joins = new JoinWorkload(group).start();
         joins.awaitMore(200);
 
         cluster.kill(leader);
@@ -160,9 +160,9 @@ class NodeDeathIT {
 
     @Test
     void aLeaderThatIsAskedToEndHandsOverAndLosesNothing() throws Exception {
-        Group group = new Group(cluster, "stream-term").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "stream-term").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinStream joins = new JoinStream(group).start();
+        JoinWorkload joins = new JoinWorkload(group).start();
         joins.awaitMore(200);
 
         cluster.terminate(leader);
@@ -179,7 +179,7 @@ class NodeDeathIT {
     @ValueSource(strings = {"leader", "follower"})
     void aMinorityRefusesReadsAndWritesAndLosesNothing(String role) throws Exception {
         // given
-        Group group = new Group(cluster, "minority-" + role).withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "minority-" + role).withPolicy(Group.SLOW_HEARTBEATS);
         long incarnation = group.join(cluster.apis().getLast(), "stays", "127.0.0.1:9", "tcp");
         group.join(cluster.apis().getFirst(), "m", "127.0.0.1:9", "tcp");
         WrittenKeys written = WrittenKeys.put(cluster.apis().getFirst(), role, 20);
@@ -216,7 +216,7 @@ class NodeDeathIT {
         assertThat(stale.status()).isEqualTo(200);
         assertThat(Group.incarnations(stale.json())).isEqualTo(Group.incarnations(before));
         assertThat(stale.json().get("view")).isEqualTo(before.get("view"));
-        await("it is not ready").atMost(ProcessCluster.LIMIT).until(() -> !cluster.isReady(survivor));
+        await("it is not ready").atMost(ProcessCluster.TIMEOUT).until(() -> !cluster.isReady(survivor));
 
         // when
         for (String nodeId : cluster.nodeIds()) {
@@ -227,7 +227,7 @@ class NodeDeathIT {
 
         // then
         await("writes again")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(
                         () -> node.putText("/v1/namespaces/default/kv/majority", "x")
                                 .status(),
@@ -262,7 +262,7 @@ class NodeDeathIT {
         // when
         cluster.pause(leader);
         await("another leader takes a write")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> cluster.api(other).putText(key, "new").status(), status -> status == 200);
         List<CompletableFuture<Answer>> reads = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -276,7 +276,7 @@ class NodeDeathIT {
 
         // then
         for (CompletableFuture<Answer> read : reads) {
-            Answer answer = read.get(ProcessCluster.LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            Answer answer = read.get(ProcessCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.status() == 200) {
                 assertThat(answer.text()).isEqualTo("new");
             } else {
@@ -284,16 +284,16 @@ class NodeDeathIT {
             }
         }
         await("the paused node follows")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> cluster.api(leader).get(key), answer -> answer.status() == 200);
         assertThat(cluster.isRunning(leader)).isTrue();
     }
 
     @Test
     void noAcknowledgedJoinIsLostOrAppliedTwiceWhenTheLeaderIsPaused() throws Exception {
-        Group group = new Group(cluster, "stream-pause").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "stream-pause").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinStream joins = new JoinStream(
+        JoinWorkload joins = new JoinWorkload(
                         group,
                         cluster.nodeIds().stream()
                                 .filter(id -> !id.equals(leader))
@@ -334,7 +334,7 @@ class NodeDeathIT {
     @Test
     void everythingIsThereAfterAllNodesWereKilled() throws Exception {
         // given
-        Group group = new Group(cluster, "survivors").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "survivors").withPolicy(Group.SLOW_HEARTBEATS);
         for (int i = 0; i < 10; i++) {
             Map<String, Object> joiner = Group.joiner("s-" + i, "127.0.0.1:" + (7000 + i), "tcp");
             joiner.put("metadata", Map.of("zone", "z-" + i));
@@ -353,7 +353,7 @@ class NodeDeathIT {
         }
         for (String nodeId : cluster.nodeIds()) {
             await("a snapshot on " + nodeId)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> !cluster.files(nodeId).snapshots().isEmpty());
         }
         JsonNode before = group.view();
@@ -412,7 +412,7 @@ class NodeDeathIT {
     @Test
     void aNodeThatWasAwayWhileTheLogWasPurgedCatchesUpFromASnapshot() throws Exception {
         // given
-        Group group = new Group(cluster, "purged").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "purged").withPolicy(Group.SLOW_HEARTBEATS);
         String away = cluster.followers().getFirst();
         cluster.kill(away);
         group.join(cluster.apis().getFirst(), "p", "127.0.0.1:9", "tcp");

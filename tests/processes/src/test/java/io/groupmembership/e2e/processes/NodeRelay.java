@@ -1,6 +1,6 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /** Stands between an agent and a node. It can silence the open connections, and deliver a request again later. */
-final class NodeRelay implements Started.Part {
+final class NodeRelay implements StartedResources.Part {
     /** An agent sends several requests on one connection. */
     private static final Pattern REQUEST_START = Pattern.compile("(?=(GET|POST|DELETE) /)");
 
@@ -42,7 +42,7 @@ final class NodeRelay implements Started.Part {
     }
 
     static NodeRelay to(URI node) throws IOException {
-        NodeRelay relay = Started.add(new NodeRelay(node));
+        NodeRelay relay = StartedResources.add(new NodeRelay(node));
         Thread.ofVirtual().start(relay::accept);
         return relay;
     }
@@ -69,7 +69,7 @@ final class NodeRelay implements Started.Part {
                 .findFirst()
                 .orElseThrow();
         try (Socket socket = new Socket(node.getHost(), node.getPort())) {
-            socket.setSoTimeout((int) ProcessCluster.LIMIT.toMillis());
+            socket.setSoTimeout((int) ProcessCluster.TIMEOUT.toMillis());
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
                     .readLine();

@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
+import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.File;
 import java.io.IOException;
@@ -37,13 +37,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster change while it is used: by {@code gm nodes}, in the cluster of {@code gm up} and elsewhere. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class NodesCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The tests assert who leads, and five new JVMs on a busy machine can miss the default timeout. */
-    private static final String PATIENT = "-XX:-UsePerfData -Dgm.election-timeout=1s";
+    private static final String SLOW_ELECTIONS = "-XX:-UsePerfData -Dgm.election-timeout=1s";
 
     @TempDir
     Path directory;
@@ -52,7 +52,7 @@ class NodesCommandIT {
     private @Nullable Up up;
 
     /** What a test leaves running. */
-    private record Up(Path directory, Path data) implements Started.Part {
+    private record Up(Path directory, Path data) implements StartedResources.Part {
         @Override
         public void end() {
             if (!Files.exists(data)) {
@@ -74,7 +74,7 @@ class NodesCommandIT {
     }
 
     /** A node that somebody has started by hand. */
-    private record ByHand(Process process, Path log) implements Started.Part {
+    private record ByHand(Process process, Path log) implements StartedResources.Part {
         @Override
         public void end() {
             process.destroyForcibly();
@@ -90,7 +90,7 @@ class NodesCommandIT {
     void up() throws Exception {
         List<NodePorts> ports = LocalPorts.free(9);
         basePort = ports.getFirst().http() - 1;
-        up = Started.add(new Up(directory, data()));
+        up = StartedResources.add(new Up(directory, data()));
         upAgain();
     }
 
@@ -121,7 +121,7 @@ class NodesCommandIT {
     private GmRun gm(String... arguments) throws IOException, InterruptedException {
         return GmRun.of(
                 directory,
-                Map.of("GM_SERVER", url(1) + "," + url(2) + "," + url(3), "GM_NODE_JAVA_OPTIONS", PATIENT),
+                Map.of("GM_SERVER", url(1) + "," + url(2) + "," + url(3), "GM_NODE_JAVA_OPTIONS", SLOW_ELECTIONS),
                 arguments);
     }
 
@@ -175,11 +175,11 @@ class NodesCommandIT {
 
     /** A node that went is shown until the others have missed it. */
     private void awaitIn(List<String> nodes) {
-        await("nodes " + nodes).atMost(Nodes.LIMIT).ignoreExceptions().until(() -> in().equals(nodes));
+        await("nodes " + nodes).atMost(Nodes.TIMEOUT).ignoreExceptions().until(() -> in().equals(nodes));
     }
 
     private String leader() {
-        return await().atMost(Nodes.LIMIT)
+        return await().atMost(Nodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(
                         () -> JSON.readTree(done("nodes", "-o", "json"))
@@ -197,7 +197,7 @@ class NodesCommandIT {
     }
 
     private void awaitAllReady(String... nodes) {
-        await("all ready").atMost(Nodes.LIMIT).ignoreExceptions().until(() -> {
+        await("all ready").atMost(Nodes.TIMEOUT).ignoreExceptions().until(() -> {
             Map<String, String> states = states();
             return states.keySet().equals(Set.of(nodes))
                     && states.values().stream().allMatch("ready"::equals);
@@ -217,8 +217,9 @@ class NodesCommandIT {
         // given
         Set<Integer> asked = ConcurrentHashMap.newKeySet();
         asked.addAll(List.of(1, 2, 3));
-        Group group = new Group(() -> asked.stream().map(this::api).toList(), "stream").withPolicy(Group.PATIENT);
-        JoinStream joins = new JoinStream(group, apis(1, 2, 3, 4, 5).apis())
+        Group group =
+                new Group(() -> asked.stream().map(this::api).toList(), "stream").withPolicy(Group.SLOW_HEARTBEATS);
+        JoinWorkload joins = new JoinWorkload(group, apis(1, 2, 3, 4, 5).apis())
                 .clients(3, Duration.ofMillis(50))
                 .start();
         joins.awaitMore(20);
@@ -264,7 +265,7 @@ class NodesCommandIT {
     void aWipedNodeComesBackAsANewPeerAndUnsafeChangesAreRefused() throws Exception {
         // given
         assertThat(refused(4, nodes("replace", "node-2"))).contains("nothing to replace");
-        Group group = new Group(apis(1, 2, 3), "kept").withPolicy(Group.PATIENT);
+        Group group = new Group(apis(1, 2, 3), "kept").withPolicy(Group.SLOW_HEARTBEATS);
         long before = group.join(api(1), "a", "127.0.0.1:9", "tcp");
         done("down", "--data", data().toString());
         delete(data().resolve("node-2"));
@@ -331,7 +332,7 @@ class NodesCommandIT {
     void aCommandThatIsKilledBetweenStepsIsCompletedByTheNext() throws Exception {
         // given
         GmRun.Running add = GmRun.start(directory, Map.of(), nodes("add", "node-4"));
-        await("the first step").atMost(Nodes.LIMIT).until(() -> add.outText().contains("start node-4"));
+        await("the first step").atMost(Nodes.TIMEOUT).until(() -> add.outText().contains("start node-4"));
 
         // when
         add.end();
@@ -344,7 +345,7 @@ class NodesCommandIT {
         // when
         GmRun.Running remove = GmRun.start(directory, Map.of(), nodes("remove", "node-4"));
         await("the second step")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> remove.outText().contains("remove node-4"));
         remove.end();
         remove.process().waitFor();
@@ -387,7 +388,7 @@ class NodesCommandIT {
         // when the process is of another cluster
         Process foreign = byHand("node-6", 6, "foreign");
         await("it waits")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> state(6).get("role").asText().equals("unformed"));
         new NodeApi(URI.create("http://" + admin(6)))
@@ -434,7 +435,7 @@ class NodesCommandIT {
 
     private Process byHand(String nodeId, int port, String volume) throws IOException {
         Path log = directory.resolve(volume + ".log");
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH);
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH);
         List<String> command = new ArrayList<>(List.of(launch.java().toString()));
         launch.jvmArguments().ifPresent(file -> command.add("@" + file));
         command.addAll(List.of(
@@ -454,7 +455,7 @@ class NodesCommandIT {
                         .redirectOutput(log.toFile())
                         .start(),
                 log);
-        Started.add(node);
+        StartedResources.add(node);
         return node.process();
     }
 }

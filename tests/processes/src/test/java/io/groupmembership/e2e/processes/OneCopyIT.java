@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.File;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Short cases of the guarantee that one copy of a command runs at a time, on a machine and in a pod. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 @Tag("essential")
 class OneCopyIT {
@@ -102,7 +102,7 @@ class OneCopyIT {
     private static void assertOneRunAtATime(Journal journal, Member member) throws Exception {
         AgentProcess first = member.start("a");
         await("a writes")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> !journal.tokens().isEmpty()
                         && journal.pids(journal.tokens().getLast()).size() >= RUNAWAYS);
         long successor = member.start("b").incarnation();
@@ -110,7 +110,7 @@ class OneCopyIT {
         first.signal(Signal.STOP);
 
         await("b writes, and has tried the lock")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> journal.lines().stream()
                                 .filter(line -> line.token() >= successor)
                                 .count()

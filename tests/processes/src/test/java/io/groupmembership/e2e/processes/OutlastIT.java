@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group that outlasts 100 s, with real agents and commands. Prints how long each handover takes. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "iptables", "cc"})
 class OutlastIT {
     private static final Duration OUTAGE = Duration.ofSeconds(90);
@@ -74,10 +74,10 @@ class OutlastIT {
         gm("shards", "owners", "--count", "2");
         AgentProcess owner =
                 owners.join("a", List.of("--per-shard", "--", "sleep", "600")).agent();
-        await().atMost(Nodes.LIMIT).until(() -> count(owner, "started ") == 2);
+        await().atMost(Nodes.TIMEOUT).until(() -> count(owner, "started ") == 2);
         await("the next heartbeats bring the long lease")
                 .during(Duration.ofSeconds(6))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(leader.agent()::isAlive);
         JsonNode before = writers.group().view();
 
@@ -160,7 +160,7 @@ class OutlastIT {
 
         fault.apply(writers, a).strike();
 
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> b.api().get("/v1/self").json().path("leader").asBoolean());
         long nowNanos = BootClock.system().nanos();
         assertThat(nowNanos).as("the promise is over").isGreaterThan(promisedNanos);

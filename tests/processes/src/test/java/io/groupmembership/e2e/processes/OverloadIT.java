@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A short case of {@link OverloadSoak}, without a claim about speed. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("root")
 @Isolated("the nodes' quotas and the crowd leave no processor time to other classes")
 class OverloadIT {
@@ -24,16 +24,16 @@ class OverloadIT {
     void leadersWorkAndHandOverWhileMoreAgentsArriveThanTheNodesCanTake(@TempDir Path directory) throws Exception {
         // the second compiler would use up most of the quota
         NodeLaunch launch = DefaultPod.launch().with("-XX:TieredStopAtLevel=1");
-        try (OverloadRig rig = new OverloadRig(directory, launch, Home.PATH, 1_000)) {
+        try (OverloadRig rig = new OverloadRig(directory, launch, BuildHome.PATH, 1_000)) {
             rig.crowd.join(10);
-            await().atMost(OverloadRig.PATIENCE).until(() -> !rig.handshakesWait());
+            await().atMost(OverloadRig.TIMEOUT).until(() -> !rig.handshakesWait());
             rig.limit(300);
             try (KubeletProbes probes = rig.probe()) {
                 addUntilHandshakesWait(rig);
                 rig.handOver();
 
                 await("all newcomers are in")
-                        .atMost(OverloadRig.PATIENCE.multipliedBy(2))
+                        .atMost(OverloadRig.TIMEOUT.multipliedBy(2))
                         .until(() -> rig.crowd.counts().absent() == 0);
 
                 assertThat(rig.bystanders.pair().tokens()).hasSize(2);
@@ -46,7 +46,7 @@ class OverloadIT {
     /** At most two batches are outstanding, so that a slow machine does not pile up thousands of newcomers. */
     private static void addUntilHandshakesWait(OverloadRig rig) {
         await("a handshake waits")
-                .atMost(OverloadRig.PATIENCE)
+                .atMost(OverloadRig.TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
                     if (rig.handshakesWait()) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.local.LocalCluster;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.cli.local.NodeLaunch;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.testing.FreePorts;
@@ -30,12 +30,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /** Three nodes with TLS, the JVM arguments of their image and a CPU quota, a crowd of agents, and bystanders. */
-final class OverloadRig implements Started.Part, AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+final class OverloadRig implements StartedResources.Part, AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final String NAMESPACE = "/v1/namespaces/default/";
 
-    final Bystanders bystanders;
+    final BystanderAgents bystanders;
     final CrowdProcess crowd;
     private final LocalCluster nodes;
     private final Map<String, Integer> healthPorts = new HashMap<>();
@@ -48,21 +48,21 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         nodes = LocalCluster.create(directory.resolve("cluster"), LocalPorts.free(3), launch);
         try {
             nodes.useTls();
-            if (launch.nodeJar().startsWith(Home.PATH)) {
+            if (launch.nodeJar().startsWith(BuildHome.PATH)) {
                 for (String node : nodes.nodeIds()) {
                     healthPorts.put(node, FreePorts.next());
                 }
             }
             startNodes();
-            nodes.awaitReady(PATIENCE);
+            nodes.awaitReady(TIMEOUT);
             Path ca = directory.resolve("cluster/tls/ca.crt");
             trust = ReloadingTls.of(new TlsFiles(ca, Optional.empty(), Optional.empty()))
                     .sslContext();
             client = HttpClient.newBuilder().sslContext(trust).build();
             String urls = nodes.urls().stream().map(URI::toString).collect(Collectors.joining(","));
             Path tokens = Files.createDirectory(directory.resolve("tokens"));
-            Path token = Files.writeString(tokens.resolve("bystander"), StandInApiServer.tokenOf("bystander"));
-            bystanders = new Bystanders(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
+            Path token = Files.writeString(tokens.resolve("bystander"), FakeApiServer.tokenOf("bystander"));
+            bystanders = new BystanderAgents(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
             crowd = CrowdProcess.start(
                     CrowdProcess.agentsOf(agents, members, urls, ca.toString(), tokens.toString()),
                     directory.resolve("crowd.log"));
@@ -70,7 +70,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
             nodes.close();
             throw e;
         }
-        Started.add(this);
+        StartedResources.add(this);
     }
 
     private void startNodes() throws IOException {
@@ -98,7 +98,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
         limit(millicores);
         for (int port : healthPorts.values()) {
             URI live = URI.create("http://127.0.0.1:" + port + "/q/health/live");
-            await().atMost(PATIENCE).until(() -> KubeletProbes.passes(live, trust));
+            await().atMost(TIMEOUT).until(() -> KubeletProbes.passes(live, trust));
         }
     }
 
@@ -112,13 +112,13 @@ final class OverloadRig implements Started.Part, AutoCloseable {
                 trust);
     }
 
-    /** Moves the lead of the pair. Returns the seconds until the other command runs, at most {@link #PATIENCE}. */
+    /** Moves the lead of the pair. Returns the seconds until the other command runs, at most {@link #TIMEOUT}. */
     double handOver() throws IOException, InterruptedException {
         byte[] body = ("{\"memberId\":\"" + bystanders.standby() + "\"}").getBytes(StandardCharsets.UTF_8);
         Optional<ProcessHandle> before = bystanders.pair().currentWriter();
         Instant begun = Instant.now();
         boolean accepted = false;
-        while (secondsSince(begun) < PATIENCE.toSeconds()
+        while (secondsSince(begun) < TIMEOUT.toSeconds()
                 && bystanders.pair().currentWriter().or(() -> before).equals(before)) {
             accepted = accepted || send(0, "POST", "groups/pair/leaders", body);
             Thread.sleep(accepted ? 20 : 200);
@@ -136,7 +136,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
     /** The lines of the first node's metrics that match. */
     List<String> metrics(String pattern) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(nodes.urls().getFirst().resolve("/q/metrics"))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.ofLines())
                 .body()
@@ -152,7 +152,7 @@ final class OverloadRig implements Started.Part, AutoCloseable {
     boolean send(int node, String method, String path, byte[] body) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(nodes.urls().get(node).resolve(NAMESPACE + path))
                 .timeout(Duration.ofSeconds(10))
-                .header("Authorization", "Bearer " + StandInApiServer.tokenOf("rig"))
+                .header("Authorization", "Bearer " + FakeApiServer.tokenOf("rig"))
                 .header("Content-Type", path.startsWith("kv/") ? "application/octet-stream" : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
                 .build();

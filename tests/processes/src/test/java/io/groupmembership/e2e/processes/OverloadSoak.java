@@ -1,12 +1,12 @@
 package io.groupmembership.e2e.processes;
 
-import static io.groupmembership.e2e.processes.OverloadRig.PATIENCE;
+import static io.groupmembership.e2e.processes.OverloadRig.TIMEOUT;
 import static io.groupmembership.e2e.processes.OverloadRig.secondsSince;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Measures what other people's load does to leaders, with this build, with 0.3.0 and with etcd. It prints the figures.
  * It fails if two copies of a command overlap, or if this build does not recover.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "cc"})
 class OverloadSoak {
     private static final int LOAD_SECONDS = 35;
@@ -137,7 +137,7 @@ class OverloadSoak {
     @EnumSource(names = {"RELEASED", "CURRENT"})
     void slowTokenReviews(Versions versions) throws Exception {
         Path credentials = directory.resolve("credentials");
-        try (StandInApiServer server = new StandInApiServer(credentials)) {
+        try (FakeApiServer server = new FakeApiServer(credentials)) {
             server.allowAllAfter(Duration.ZERO);
             NodeLaunch launch = launch(versions)
                     .with(
@@ -207,7 +207,7 @@ class OverloadSoak {
     private static void freezeCrowd(OverloadRig rig) throws Exception {
         Instant begun = Instant.now();
         Signal.STOP.to(List.of(rig.crowd.process().pid()));
-        Thread.sleep(PATIENCE);
+        Thread.sleep(TIMEOUT);
         print(
                 "the crowd freezes: leaders ran nothing for up to %.1f s; then %s",
                 rig.bystanders.idleSeconds(begun), rig.metrics("gm_members .*"));
@@ -262,16 +262,17 @@ class OverloadSoak {
 
     /** With an AOT cache that was trained with TLS, as in the image. It is kept until the node is built again. */
     private NodeLaunch launch(Versions versions) throws Exception {
-        NodeLaunch pod = DefaultPod.launch(versions == Versions.RELEASED ? Home.ofRelease("e6671448") : Home.PATH);
+        NodeLaunch pod =
+                DefaultPod.launch(versions == Versions.RELEASED ? BuildHome.ofRelease("e6671448") : BuildHome.PATH);
         Path cache = pod.nodeJar().resolveSibling("pod.aot");
         if (cache.toFile().lastModified() < pod.nodeJar().toFile().lastModified()) {
             Path arguments = Files.write(directory.resolve("node.args"), pod.extraJvmArguments());
             String java = pod.java().toString();
             Process training = new ProcessBuilder(
                             java,
-                            "-Dgm.home=" + Home.PATH,
+                            "-Dgm.home=" + BuildHome.PATH,
                             "-jar",
-                            Home.PATH
+                            BuildHome.PATH
                                     .resolve("cli/bench/target/groupmembership-bench.jar")
                                     .toString(),
                             "train",
@@ -293,7 +294,10 @@ class OverloadSoak {
 
     private OverloadRig rig(Versions versions, NodeLaunch launch, int members) throws Exception {
         return new OverloadRig(
-                directory, launch, versions == Versions.CURRENT ? Home.PATH : Home.ofRelease("e6671448"), members);
+                directory,
+                launch,
+                versions == Versions.CURRENT ? BuildHome.PATH : BuildHome.ofRelease("e6671448"),
+                members);
     }
 
     private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
@@ -406,7 +410,7 @@ class OverloadSoak {
     private static void assertRecovers(Versions versions, OverloadRig rig) throws IOException {
         assertThat(rig.bystanders.pair().crowdedRuns()).isEmpty();
         if (versions == Versions.CURRENT) {
-            await("all leaders run").atMost(PATIENCE).until(rig.bystanders::allRun);
+            await("all leaders run").atMost(TIMEOUT).until(rig.bystanders::allRun);
         }
     }
 
@@ -421,12 +425,12 @@ class OverloadSoak {
     }
 
     private static String timeUntil(Callable<Boolean> condition) throws Exception {
-        for (Instant begun = Instant.now(); secondsSince(begun) < PATIENCE.toSeconds(); Thread.sleep(500)) {
+        for (Instant begun = Instant.now(); secondsSince(begun) < TIMEOUT.toSeconds(); Thread.sleep(500)) {
             if (condition.call()) {
                 return Math.round(secondsSince(begun)) + " s";
             }
         }
-        return "over " + PATIENCE.toSeconds() + " s";
+        return "over " + TIMEOUT.toSeconds() + " s";
     }
 
     private static <T> FutureTask<T> inBackground(Callable<T> work) {

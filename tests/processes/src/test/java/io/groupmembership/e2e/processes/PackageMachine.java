@@ -45,24 +45,24 @@ final class PackageMachine {
             """;
 
     final Path root;
-    private final OwnMachine machine;
+    private final IsolatedMachine machine;
     private final Terminal terminal;
 
     private PackageMachine(Path root) throws IOException, InterruptedException {
         this.root = root;
-        this.machine = OwnMachine.start(root);
+        this.machine = IsolatedMachine.start(root);
         this.terminal = Terminal.open(machine.inside(), root);
     }
 
     /** The machine that only connects the others. */
-    static OwnMachine bridge(Path directory) throws IOException, InterruptedException {
-        OwnMachine bridge = OwnMachine.start(Files.createTempDirectory(directory, "bridge-"));
+    static IsolatedMachine bridge(Path directory) throws IOException, InterruptedException {
+        IsolatedMachine bridge = IsolatedMachine.start(Files.createTempDirectory(directory, "bridge-"));
         run(bridge, "ip link add br0 type bridge && ip link set br0 up");
         return bridge;
     }
 
     /** @param number the last number of its address */
-    static PackageMachine start(OwnMachine bridge, Path directory, int number)
+    static PackageMachine start(IsolatedMachine bridge, Path directory, int number)
             throws IOException, InterruptedException {
         PackageMachine started = new PackageMachine(Files.createTempDirectory(directory, "machine-" + number + "-"));
         started.plugIn(bridge, number);
@@ -70,7 +70,7 @@ final class PackageMachine {
         return started;
     }
 
-    private void plugIn(OwnMachine bridge, int number) throws InterruptedException {
+    private void plugIn(IsolatedMachine bridge, int number) throws InterruptedException {
         String port = "port" + CABLES.incrementAndGet();
         assertThat(Tool.status(
                         "ip",
@@ -95,7 +95,7 @@ final class PackageMachine {
                         + " && ip address add 10.0.0." + number + "/24 dev eth0");
     }
 
-    private static void run(OwnMachine where, String script) throws InterruptedException {
+    private static void run(IsolatedMachine where, String script) throws InterruptedException {
         List<String> command = new ArrayList<>(where.inside());
         command.addAll(List.of("sh", "-c", script));
         assertThat(Tool.status(command.toArray(String[]::new))).as(script).isZero();
@@ -103,9 +103,9 @@ final class PackageMachine {
 
     private void install() throws IOException {
         Files.copy(
-                Home.PATH.resolve("deploy/packages/debian/node.env"),
+                BuildHome.PATH.resolve("deploy/packages/debian/node.env"),
                 Files.createDirectories(root.resolve("etc/groupmembership")).resolve("node.env"));
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH);
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH);
         List<String> node = new ArrayList<>(List.of(launch.java().toString()));
         launch.jvmArguments().ifPresent(file -> node.add("@" + file));
         launch.aotCache().ifPresent(file -> node.add("-XX:AOTCache=" + file));
@@ -117,7 +117,7 @@ final class PackageMachine {
                 launch.nodeJar().toString()));
         Files.writeString(
                 root.resolve("profile"),
-                "root='" + root + "'\nlauncher='" + Home.gm() + "'\nnode=('" + String.join("' '", node) + "')\n"
+                "root='" + root + "'\nlauncher='" + BuildHome.gm() + "'\nnode=('" + String.join("' '", node) + "')\n"
                         + SHELL);
         type(". ./profile", "");
     }

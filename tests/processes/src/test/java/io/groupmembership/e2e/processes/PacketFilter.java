@@ -1,13 +1,13 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Packets that are lost, until it is ended. */
-public final class PacketFilter implements Started.Part {
+public final class PacketFilter implements StartedResources.Part {
     private static final String PORTS = "-m multiport --dports ";
 
     private final List<String> rule;
@@ -42,7 +42,7 @@ public final class PacketFilter implements Started.Part {
         if (!run("-I", rule)) {
             throw new IOException("iptables takes no rule " + match);
         }
-        return Started.add(new PacketFilter(rule));
+        return StartedResources.add(new PacketFilter(rule));
     }
 
     private static boolean run(String command, List<String> more) throws InterruptedException {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a node in a real browser. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("chromium")
 class PageIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
@@ -41,7 +41,7 @@ class PageIT {
             NodeApi node = cluster.apis().getFirst();
             assertThat(node.post(group.members(), stays).status()).isEqualTo(201);
             // comes first by name, but has no trouble
-            new Group(cluster, "archive").withPolicy(Group.PATIENT).join(node, "m", listener.address(), "tcp");
+            new Group(cluster, "archive").withPolicy(Group.SLOW_HEARTBEATS).join(node, "m", listener.address(), "tcp");
             AgentProcess agent = AgentProcess.join(directory, cluster.urls(), group.name(), "worker-1");
             assertThat(node.put(group.path() + "/shards", Map.of("count", 8)).status())
                     .isEqualTo(200);
@@ -77,12 +77,12 @@ class PageIT {
     void aDeletedGroupLeavesThePageAndAnEmptyOneStays() throws Exception {
         // given
         NodeApi node = cluster.apis().getFirst();
-        new Group(cluster, "only-a-policy").withPolicy(Group.PATIENT);
+        new Group(cluster, "only-a-policy").withPolicy(Group.SLOW_HEARTBEATS);
         Chromium page = Chromium.start(directory);
         page.open(node.base());
         shows(page, "#decides", "The cluster is working");
         for (String name : List.of("deleted", "emptied")) {
-            Group group = new Group(cluster, name).withPolicy(Group.PATIENT);
+            Group group = new Group(cluster, name).withPolicy(Group.SLOW_HEARTBEATS);
             group.join(node, "m", "127.0.0.1:9", "tcp");
             assertThat(node.delete(group.member("m")).status()).isEqualTo(200);
             shows(page, "#groups", name);
@@ -92,7 +92,7 @@ class PageIT {
         assertThat(node.delete(new Group(cluster, "deleted").path()).status()).isEqualTo(204);
 
         // then
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(page.evaluate("document.querySelector('#groups').textContent"))
                         .contains("emptied")
                         .doesNotContain("deleted"));
@@ -104,7 +104,7 @@ class PageIT {
     void aDrainShowsInTheChangesAndInTheTimelineOfLeaders() throws Exception {
         // given
         NodeApi node = cluster.apis().getFirst();
-        Group group = new Group(cluster, "draining").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "draining").withPolicy(Group.SLOW_HEARTBEATS);
         group.join(node, "tired", "127.0.0.1:9", "tcp");
         Chromium page = Chromium.start(directory);
         page.open(node.base());
@@ -136,7 +136,7 @@ class PageIT {
 
     private static void shows(Chromium page, String selector, String text) {
         await(text + " in " + selector)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(
                         () -> page.evaluate("document.querySelector('" + selector + "')?.textContent ?? ''"),
                         shown -> shown.contains(text));

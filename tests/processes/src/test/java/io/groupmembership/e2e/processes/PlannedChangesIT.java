@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A planned change gives no work to a member that can't do it, and stops no work without need. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class PlannedChangesIT {
     /** A member preempts after it has stood by for 30 s. */
@@ -42,7 +42,7 @@ class PlannedChangesIT {
 
     @TestFactory
     List<DynamicTest> workGoesOnlyToAMemberThatCanDoIt() throws Exception {
-        return new Trials(cluster, directory)
+        return new FailoverTrials(cluster, directory)
                 .add("preferred-member-is-dead", PlannedChangesIT::preferredMemberIsDead)
                 .add("preferred-member-was-never-reached", PlannedChangesIT::preferredMemberWasNeverReached)
                 .add("move-to-a-dead-member", PlannedChangesIT::moveToADeadMember)
@@ -57,13 +57,13 @@ class PlannedChangesIT {
     /** These run apart from the others, whose load could make a short lease expire. */
     @TestFactory
     List<DynamicTest> thePolicyChanges() throws Exception {
-        return new Trials(cluster, directory)
+        return new FailoverTrials(cluster, directory)
                 .add("declared-dead-with-three-monitors", PlannedChangesIT::declaredDeadWithThreeMonitors)
                 .add("longer-policy", PlannedChangesIT::longerPolicy)
                 .start();
     }
 
-    private static Trial.Step preferredMemberIsDead(Trial trial) throws Exception {
+    private static FailoverTrial.Step preferredMemberIsDead(FailoverTrial trial) throws Exception {
         assertThat(trial.gm("policy", "--outlast", "100s", "--preempt").status())
                 .isZero();
         trial.join("a");
@@ -71,7 +71,7 @@ class PlannedChangesIT {
                 PAST_A_PREEMPTION, () -> trial.join("b", "--priority", "10").kill());
     }
 
-    private static Trial.Step preferredMemberWasNeverReached(Trial trial) throws Exception {
+    private static FailoverTrial.Step preferredMemberWasNeverReached(FailoverTrial trial) throws Exception {
         assertThat(trial.gm("policy", "--outlast", "100s", "--preempt").status())
                 .isZero();
         trial.join("a");
@@ -84,11 +84,11 @@ class PlannedChangesIT {
         });
     }
 
-    private static Trial.Step moveToADeadMember(Trial trial) throws Exception {
+    private static FailoverTrial.Step moveToADeadMember(FailoverTrial trial) throws Exception {
         trial.outlast();
         trial.join("a");
         AgentProcess b = trial.join("b");
-        Trial.Step leaderWorksOn = trial.keepsWorking(PAST_A_HANDOVER, () -> {});
+        FailoverTrial.Step leaderWorksOn = trial.keepsWorking(PAST_A_HANDOVER, () -> {});
         return () -> {
             b.kill();
             NodeApi.Answer answer = trial.node().post(trial.group().path() + "/leaders", Map.of("memberId", "b"));
@@ -97,7 +97,7 @@ class PlannedChangesIT {
         };
     }
 
-    private static Trial.Step drainBeforeADeadStandby(Trial trial) throws Exception {
+    private static FailoverTrial.Step drainBeforeADeadStandby(FailoverTrial trial) throws Exception {
         trial.outlast();
         AgentProcess a = trial.join("a");
         AgentProcess b = trial.join("b");
@@ -109,7 +109,7 @@ class PlannedChangesIT {
         };
     }
 
-    private static Trial.Step restartBeforeADeadStandby(Trial trial) throws Exception {
+    private static FailoverTrial.Step restartBeforeADeadStandby(FailoverTrial trial) throws Exception {
         trial.outlast();
         AgentProcess a = trial.join("a");
         AgentProcess b = trial.join("b");
@@ -124,7 +124,7 @@ class PlannedChangesIT {
     }
 
     /** The dead member has no shard, because those would have to wait for its lease. */
-    private static Trial.Step drainBesideADeadTaker(Trial trial) throws Exception {
+    private static FailoverTrial.Step drainBesideADeadTaker(FailoverTrial trial) throws Exception {
         trial.outlast();
         trial.divide(2);
         AgentProcess a = trial.join("a");
@@ -139,7 +139,7 @@ class PlannedChangesIT {
         };
     }
 
-    private static Trial.Step oneShardStopsSlowly(Trial trial) throws Exception {
+    private static FailoverTrial.Step oneShardStopsSlowly(FailoverTrial trial) throws Exception {
         trial.divide(12);
         Path slow = trial.file("slow");
         // only one command can remove the file
@@ -161,7 +161,7 @@ class PlannedChangesIT {
     }
 
     /** The stop command is a writer too, so the journal shows if the next run begins beside it. */
-    private static Trial.Step evictionWithASlowStopCommand(Trial trial) throws Exception {
+    private static FailoverTrial.Step evictionWithASlowStopCommand(FailoverTrial trial) throws Exception {
         trial.outlast();
         AgentProcess a = trial.join("a", "--stop-command", "timeout 20 " + trial.writer() + "; true");
         AgentProcess b = trial.join("b");
@@ -173,7 +173,7 @@ class PlannedChangesIT {
         };
     }
 
-    private static Trial.Step longerPolicy(Trial trial) throws Exception {
+    private static FailoverTrial.Step longerPolicy(FailoverTrial trial) throws Exception {
         trial.group().withPolicy(SHORT);
         trial.join("a");
         trial.join("b");
@@ -181,7 +181,7 @@ class PlannedChangesIT {
                 PAST_A_HANDOVER, () -> trial.group().withPolicy(Map.of("intervalMillis", 1_000, "misses", 5)));
     }
 
-    private static Trial.Step declaredDeadWithThreeMonitors(Trial trial) throws Exception {
+    private static FailoverTrial.Step declaredDeadWithThreeMonitors(FailoverTrial trial) throws Exception {
         trial.outlast();
         AgentProcess a = trial.join("a");
         AgentProcess b = trial.join("b");

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -25,14 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Failover goes on while the API server is down. The nodes, sidecars and launchers are real, but Kubernetes is not. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class PodFailoverIT {
     @TempDir
     static Path directory;
 
     @AutoClose
-    private static StandInApiServer apiServer;
+    private static FakeApiServer apiServer;
 
     private static ProcessCluster cluster;
     private static Path launcher;
@@ -44,7 +44,7 @@ class PodFailoverIT {
     @BeforeAll
     static void startCluster() throws Exception {
         launcher = Launcher.install(directory);
-        apiServer = new StandInApiServer(directory.resolve("credentials"));
+        apiServer = new FakeApiServer(directory.resolve("credentials"));
         cluster = ProcessCluster.create(
                         directory.resolve("cluster"),
                         "-Dgm.election-timeout=1s",
@@ -61,7 +61,7 @@ class PodFailoverIT {
 
     @TestFactory
     List<DynamicTest> theApiServerIsDown() throws Exception {
-        Trials trials = new Trials(cluster, directory)
+        FailoverTrials trials = new FailoverTrials(cluster, directory)
                 .add("standbys-with-priorities", this::standbysWithPriorities)
                 .add("container-is-killed", this::containerIsKilled);
         apiServer.fail();
@@ -77,11 +77,11 @@ class PodFailoverIT {
     }
 
     private static NodeApi.Answer read(NodeApi node, Group group, String pod) throws IOException, InterruptedException {
-        return node.get(group.path(), "Authorization", "Bearer " + StandInApiServer.tokenOf(pod));
+        return node.get(group.path(), "Authorization", "Bearer " + FakeApiServer.tokenOf(pod));
     }
 
     /** The pod with priority 1 is passed over during the outage, and must still take over in the end. */
-    private Trial.Step standbysWithPriorities(Trial trial) throws IOException {
+    private FailoverTrial.Step standbysWithPriorities(FailoverTrial trial) throws IOException {
         Pod first = pod(trial, "first", 9);
         Pod second = pod(trial, "second", 8);
         Pod fourth = pod(trial, "fourth", 1);
@@ -98,7 +98,7 @@ class PodFailoverIT {
         };
     }
 
-    private Trial.Step containerIsKilled(Trial trial) throws IOException {
+    private FailoverTrial.Step containerIsKilled(FailoverTrial trial) throws IOException {
         Pod a = pod(trial, "a", 0);
         Pod b = pod(trial, "b", 0);
         trial.awaitWriters(a.container.pid(), 1);
@@ -109,7 +109,7 @@ class PodFailoverIT {
         };
     }
 
-    private Pod pod(Trial trial, String name, int priority) throws IOException {
+    private Pod pod(FailoverTrial trial, String name, int priority) throws IOException {
         apiServer.label(name, trial.group());
         int port = FreePorts.next();
         Pod pod = new Pod(port, startContainer(trial, port));
@@ -125,17 +125,17 @@ class PodFailoverIT {
                 "GM_LISTEN",
                 "127.0.0.1:" + port,
                 "GM_TOKEN_FILE",
-                Files.writeString(trial.file(name), StandInApiServer.tokenOf(name))
-                        .toString());
+                Files.writeString(trial.file(name), FakeApiServer.tokenOf(name)).toString());
         AgentProcess.join(directory, environment, cluster.urls(), trial.group().name(), name)
                 .incarnation();
         trial.awaitThat(
                 name + " is in line",
-                () -> Trial.isInLine(read(trial.node(), trial.group(), name).json(), name));
+                () -> FailoverTrial.isInLine(
+                        read(trial.node(), trial.group(), name).json(), name));
         return pod;
     }
 
-    private Process startContainer(Trial trial, int port) throws IOException {
+    private Process startContainer(FailoverTrial trial, int port) throws IOException {
         Process container = new ProcessBuilder(
                         launcher.toString(), "--port", String.valueOf(port), "--", "sh", "-c", "exec " + trial.writer())
                 .redirectErrorStream(true)

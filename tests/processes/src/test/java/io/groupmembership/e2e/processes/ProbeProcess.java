@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.io.Writer;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A {@link Probe}, or its twin in another language, as a process. */
-final class ProbeProcess implements Started.Part {
+final class ProbeProcess implements StartedResources.Part {
     enum Language {
         JAVA,
         PYTHON,
@@ -81,7 +81,7 @@ final class ProbeProcess implements Started.Part {
         String deadProxy = "http://127.0.0.1:" + FreePorts.next();
         environment.putAll(Map.of("GM_AGENT", agentUrl, "http_proxy", deadProxy, "HTTP_PROXY", deadProxy));
         environment.putAll(Map.of("PYTHONPATH", Toolchains.PYTHON.toString(), "PYTHONDONTWRITEBYTECODE", "1"));
-        return Started.add(new ProbeProcess(builder.start(), output, errors));
+        return StartedResources.add(new ProbeProcess(builder.start(), output, errors));
     }
 
     private static List<String> program(Path directory, Language language) throws IOException, InterruptedException {
@@ -124,7 +124,7 @@ final class ProbeProcess implements Started.Part {
     /** The rest of the n-th such line, counted from 1. */
     String awaitLine(String beginning, int n) {
         return await("line " + n + " with '" + beginning + "'")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> lines(beginning), lines -> lines.size() >= n)
                 .get(n - 1);
     }
@@ -161,7 +161,7 @@ final class ProbeProcess implements Started.Part {
     }
 
     int exitStatus() throws InterruptedException {
-        if (!process.waitFor(Nodes.LIMIT)) {
+        if (!process.waitFor(Nodes.TIMEOUT)) {
             throw new IllegalStateException("the probe does not end");
         }
         return process.exitValue();

@@ -8,7 +8,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import java.io.IOException;
 import java.net.URI;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Three node processes with free ports and small heaps, and what tests do to them. */
-final class ProcessCluster implements Nodes, Started.Part {
+final class ProcessCluster implements Nodes, StartedResources.Part {
     private static final int NODES = 3;
 
     /** Two cores run three nodes, the agents and these tests: an election must not come from that. */
@@ -49,9 +49,10 @@ final class ProcessCluster implements Nodes, Started.Part {
      * @param settings further JVM arguments of every node, as in -Dgm.request-timeout=2s
      */
     static ProcessCluster create(Path directory, String... settings) throws IOException {
-        NodeLaunch launch =
-                NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new)).with(settings);
-        return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH)
+                .with(SMALL.toArray(String[]::new))
+                .with(settings);
+        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
     /**
@@ -60,16 +61,17 @@ final class ProcessCluster implements Nodes, Started.Part {
      * @param settings further JVM arguments of every node
      */
     static ProcessCluster open(Path directory, String... settings) throws IOException {
-        NodeLaunch launch =
-                NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new)).with(settings);
-        return Started.add(new ProcessCluster(LocalCluster.open(directory, launch)));
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH)
+                .with(SMALL.toArray(String[]::new))
+                .with(settings);
+        return StartedResources.add(new ProcessCluster(LocalCluster.open(directory, launch)));
     }
 
     /** Opens a cluster whose nodes now run as in a {@link DefaultPod}, and starts nothing. */
     static ProcessCluster openAsPods(Path directory, String... settings) throws IOException {
         NodeLaunch launch =
                 DefaultPod.launch().with(TIMES.toArray(String[]::new)).with(settings);
-        return Started.add(new ProcessCluster(LocalCluster.open(directory, launch)));
+        return StartedResources.add(new ProcessCluster(LocalCluster.open(directory, launch)));
     }
 
     /**
@@ -77,32 +79,34 @@ final class ProcessCluster implements Nodes, Started.Part {
      * image, they can't hold a full store of large values.
      */
     static ProcessCluster ofRelease(Path home, Path directory) throws IOException {
-        NodeLaunch launch =
-                NodeLaunch.ofHome(home).with(SMALL.toArray(String[]::new)).with("-Xmx1g", NodeStrain.LOG_TRANSFERS);
-        return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        NodeLaunch launch = NodeLaunch.ofHome(home)
+                .with(SMALL.toArray(String[]::new))
+                .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS);
+        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
     /** Makes a cluster with the default times, whose nodes accept a {@link Debugger}. */
     static ProcessCluster debugged(Path directory) throws IOException {
-        NodeLaunch launch = NodeLaunch.ofHome(Home.PATH).with("-Xmx192m", "-XX:TieredStopAtLevel=1", Debugger.OPTION);
-        return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        NodeLaunch launch =
+                NodeLaunch.ofHome(BuildHome.PATH).with("-Xmx192m", "-XX:TieredStopAtLevel=1", Debugger.OPTION);
+        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
     /** Makes a cluster whose nodes run on this java program. */
     static ProcessCluster ofJava(Path java, Path directory) throws IOException {
-        NodeLaunch usual = NodeLaunch.ofHome(Home.PATH).with(SMALL.toArray(String[]::new));
+        NodeLaunch usual = NodeLaunch.ofHome(BuildHome.PATH).with(SMALL.toArray(String[]::new));
         NodeLaunch launch = new NodeLaunch(
                 java, usual.nodeJar(), usual.jvmArguments(), usual.aotCache(), usual.extraJvmArguments());
-        return Started.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
     }
 
     ProcessCluster startAll() throws IOException, InterruptedException {
-        return startAll(LIMIT);
+        return startAll(TIMEOUT);
     }
 
-    ProcessCluster startAll(Duration limit) throws IOException, InterruptedException {
+    ProcessCluster startAll(Duration timeout) throws IOException, InterruptedException {
         local.startAll();
-        local.awaitReady(limit);
+        local.awaitReady(timeout);
         return this;
     }
 
@@ -148,7 +152,7 @@ final class ProcessCluster implements Nodes, Started.Part {
 
     /** The node that all running nodes take for the leader, once they do. */
     String leader() {
-        return await().atMost(LIMIT).ignoreExceptions().until(this::agreedLeader, leader -> !leader.isEmpty());
+        return await().atMost(TIMEOUT).ignoreExceptions().until(this::agreedLeader, leader -> !leader.isEmpty());
     }
 
     private String agreedLeader() throws IOException, InterruptedException {
@@ -221,12 +225,12 @@ final class ProcessCluster implements Nodes, Started.Part {
         for (String nodeId : nodeIds) {
             local.start(nodeId);
         }
-        local.awaitReady(LIMIT);
+        local.awaitReady(TIMEOUT);
     }
 
     /** Waits until a node has ended by itself; its exit status. */
     int exitStatus(String nodeId) throws Exception {
-        return local.exit(nodeId).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        return local.exit(nodeId).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     boolean isRunning(String nodeId) {

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.certificates.CertificateRequest;
-import io.groupmembership.cli.certs.CertificateSet;
+import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.cli.local.ClusterDirectory;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.ReferencePage;
 import java.io.IOException;
@@ -35,11 +35,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is shipped for Prometheus and Grafana, in front of a real Prometheus. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("prometheus")
 class PrometheusIT {
-    private static final Path MONITORING = Home.PATH.resolve("deploy/monitoring");
-    private static final Path DOCUMENTS = Home.PATH.resolve("docs");
+    private static final Path MONITORING = BuildHome.PATH.resolve("deploy/monitoring");
+    private static final Path DOCUMENTS = BuildHome.PATH.resolve("docs");
     private static final Duration LIFE = Duration.ofDays(30);
 
     /** Those of the operator are where it runs, and refusals are counted from the first one on. */
@@ -51,14 +51,14 @@ class PrometheusIT {
 
     @Test
     void eachAlertFiresWhenItShouldAndStaysQuietOtherwise() throws Exception {
-        Path tests = Home.PATH.resolve("tests/processes/src/test/resources/monitoring/alerts-test.yaml");
+        Path tests = BuildHome.PATH.resolve("tests/processes/src/test/resources/monitoring/alerts-test.yaml");
         Path output = directory.resolve("promtool.log");
         Process promtool = new ProcessBuilder("promtool", "test", "rules", tests.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
 
-        assertThat(promtool.waitFor(ProcessCluster.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(promtool.waitFor(ProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(promtool.exitValue()).as(Files.readString(output)).isZero();
     }
@@ -66,13 +66,13 @@ class PrometheusIT {
     @Test
     void everyQueriedMetricExistsAndAnAlertFiresWhenANodeIsKilled() throws Exception {
         // given three nodes that ask who calls and send traces, and a Prometheus that may read their metrics
-        TraceCollector traces = Started.add(TraceCollector.start());
+        TraceCollector traces = StartedResources.add(TraceCollector.start());
         ProcessCluster cluster = ProcessCluster.create(directory.resolve("cluster"), "-Dgm.traces=" + traces.url());
-        CertificateSet certificates = certificates(new ClusterDirectory(directory.resolve("cluster")));
+        CertificateDirectory certificates = certificates(new ClusterDirectory(directory.resolve("cluster")));
         cluster.startAll();
         PrometheusProcess prometheus = PrometheusProcess.start(configuration(cluster, certificates));
         await("all nodes are scraped")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> prometheus.query("up == 1 and gm_nodes_live == 3").size() == 3);
         // and a member whose metrics are those of Prometheus itself
         AgentProcess agent = AgentProcess.join(
@@ -102,7 +102,7 @@ class PrometheusIT {
 
         // then the member is scraped, once, though each node names it
         await("the member is scraped")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !prometheus.query("up{job='members'} == 1").isEmpty());
         JsonNode scraped = prometheus.query("up{job='members'}");
         assertThat(scraped).hasSize(1);
@@ -111,13 +111,13 @@ class PrometheusIT {
 
         // and its join has a trace, which names the node
         await("the trace of the join")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() ->
                         traces.contain("POST /v1/namespaces/{namespace}/groups/{group}/members", "gm-node", "node-"));
 
         // and each figure that an alert or the documentation names is there
         await("the shards are reported")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !prometheus.query("gm_shards_problem").isEmpty()
                         && !prometheus.query("gm_group_problem_seconds").isEmpty());
         JsonNode rules = prometheus.rules();
@@ -141,7 +141,7 @@ class PrometheusIT {
                         .status())
                 .isNotZero();
         await("the limit and the denial are reported")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !prometheus
                         .query("count(gm_namespace_max) and count(gm_access_denied_total)")
                         .isEmpty());
@@ -149,13 +149,13 @@ class PrometheusIT {
 
         // and each panel shows something, but nothing of another Java application
         await("the other application has a rate")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !prometheus
                         .query("rate(http_server_requests_seconds_count{job='other'}[1m])")
                         .isEmpty());
         for (String query : queriesOfTheDashboard()) {
             await(query)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> !prometheus.query(query).isEmpty());
             assertThat(prometheus.query(query).toString()).as(query).doesNotContain("\"other\"");
         }
@@ -177,7 +177,7 @@ class PrometheusIT {
 
         // then an alert names it
         await("an alert for " + killed)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(
                         () -> prometheus.query(nodeDown).findValuesAsText("instance"),
                         List.of(address(cluster, killed))::equals);
@@ -185,7 +185,7 @@ class PrometheusIT {
 
     @Test
     void onlyTheSampledRequestsAreTraced() throws Exception {
-        TraceCollector traces = Started.add(TraceCollector.start());
+        TraceCollector traces = StartedResources.add(TraceCollector.start());
         ProcessCluster cluster = ProcessCluster.create(
                 directory.resolve("sampling"),
                 "-Dgm.traces=" + traces.url(),
@@ -204,22 +204,22 @@ class PrometheusIT {
                     .header("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01")
                     .build();
             await("the node answers")
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> http.send(unsampled, BodyHandlers.discarding()).statusCode() == 200);
             http.send(sampled, BodyHandlers.discarding());
         }
 
         await("the sampled request")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> traces.contain("with-a-parent", "service.instance.id", "payments"));
         assertThat(traces.contain("without-a-parent")).isFalse();
     }
 
     /** By these the nodes speak TLS; the policy makes them ask who calls. */
-    private static CertificateSet certificates(ClusterDirectory cluster) throws IOException {
-        CertificateSet set = cluster.tls().set();
-        set.make("ca", LIFE, Instant.now());
+    private static CertificateDirectory certificates(ClusterDirectory cluster) throws IOException {
+        CertificateDirectory set = cluster.tls().certificates();
+        set.create("ca", LIFE, Instant.now());
         issue(set, "admin", CertificateRequest.ADMINISTRATORS);
         issue(set, "prometheus", CertificateRequest.METRICS);
         Files.writeString(cluster.policyFile(), """
@@ -230,11 +230,11 @@ class PrometheusIT {
         return set;
     }
 
-    private static void issue(CertificateSet set, String name, String group) throws IOException {
+    private static void issue(CertificateDirectory set, String name, String group) throws IOException {
         set.issue(name, CertificateRequest.client(name, List.of(group), LIFE), false, Instant.now());
     }
 
-    private static Map<String, String> as(CertificateSet set, String name) {
+    private static Map<String, String> as(CertificateDirectory set, String name) {
         return Map.of(
                 "GM_CA", set.bundleFile().toString(),
                 "GM_CERTIFICATE", set.certificateFile(name).toString(),
@@ -246,7 +246,7 @@ class PrometheusIT {
     }
 
     /** As docs/monitoring.md has it, and in a hurry: alerts do not wait. */
-    private static Path configuration(ProcessCluster cluster, CertificateSet set) throws IOException {
+    private static Path configuration(ProcessCluster cluster, CertificateDirectory set) throws IOException {
         Path own = Files.createDirectory(directory.resolve("prometheus"));
         String alerts = Files.readString(MONITORING.resolve("alerts.yaml"));
         Files.writeString(own.resolve("alerts.yaml"), alerts.replaceAll("(?m)^( +for:) .*$", "$1 0s"));

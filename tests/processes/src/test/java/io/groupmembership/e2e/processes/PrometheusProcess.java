@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** The prometheus that is in PATH, as a process of its own. */
-final class PrometheusProcess implements Started.Part {
+final class PrometheusProcess implements StartedResources.Part {
     private final Process process;
     private final Path output;
     private final NodeApi api;
@@ -40,9 +40,9 @@ final class PrometheusProcess implements Started.Part {
                 .redirectOutput(output.toFile())
                 .start();
         PrometheusProcess started =
-                Started.add(new PrometheusProcess(process, output, URI.create("http://" + address)));
+                StartedResources.add(new PrometheusProcess(process, output, URI.create("http://" + address)));
         await("Prometheus is ready")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> started.api.get("/-/ready").status() == 200);
         return started;

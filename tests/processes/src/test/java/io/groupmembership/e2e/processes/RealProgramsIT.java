@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.File;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each {@link RealProgram}, started in three ways, against five faults: never two copies, and no planned stop loses work.
  * It prints the table, with the seconds until the next copy started.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs({"root", "iptables", "cc", "curl", "sudo", "celery", "busybox", "docker", "postgres"})
 class RealProgramsIT {
@@ -139,7 +139,7 @@ class RealProgramsIT {
                 row.append(String.format(Locale.ROOT, " %s %.1f s ", fault, (System.nanoTime() - begunNanos) / 1e9));
                 if (fault == Fault.DRAIN || fault == Fault.SIGTERM) {
                     await(row + " has lost no work")
-                            .atMost(ProcessCluster.LIMIT)
+                            .atMost(ProcessCluster.TIMEOUT)
                             .until(() -> read("work").size() > busyLines);
                     assertThat(read("work").get(busyLines))
                             .as("%s: %s", row, leader.process.output())
@@ -197,12 +197,12 @@ class RealProgramsIT {
                         .redirectOutput(new File("/dev/null"))
                         .start();
                 await("a download")
-                        .atMost(ProcessCluster.LIMIT)
+                        .atMost(ProcessCluster.TIMEOUT)
                         .until(() -> read("work").lastIndexOf("working") >= busyLines && client.isAlive());
             }
             busyLines = 1
                     + await(program + " works")
-                            .atMost(ProcessCluster.LIMIT)
+                            .atMost(ProcessCluster.TIMEOUT)
                             .until(() -> read("work").lastIndexOf("working"), last -> last >= busyLines);
         }
 
@@ -223,7 +223,7 @@ class RealProgramsIT {
 
         private void awaitStart(Agent agent) throws IOException {
             await(program + " starts on " + agent.id)
-                    .atMost(ProcessCluster.LIMIT)
+                    .atMost(ProcessCluster.TIMEOUT)
                     .until(() -> read("starts").contains(agent.id));
             assertThat(read("starts")).as("%s %s", program, start).doesNotContain("two copies");
         }

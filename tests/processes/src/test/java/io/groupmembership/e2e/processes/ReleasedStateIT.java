@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the volumes and backups of earlier releases. The scripts in src/test/resources/released made them. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class ReleasedStateIT {
-    private static final Path RELEASED = Home.PATH.resolve("tests/processes/src/test/resources/released");
+    private static final Path RELEASED = BuildHome.PATH.resolve("tests/processes/src/test/resources/released");
     private static final String FIRST = "5302b4e";
     private static final String KEYS = "/v1/namespaces/default/kv/";
 
@@ -68,7 +68,7 @@ class ReleasedStateIT {
         assertThat(formatLevel(cluster)).as("after the upgrade alone").isEqualTo(1);
 
         String admin = "127.0.0.1:" + cluster.place("node-1").adminPort();
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(GmRun.of(directory, Map.of(), "nodes", "complete-upgrade", "--admin", admin)
                                         .out())
@@ -123,7 +123,7 @@ class ReleasedStateIT {
             for (Map.Entry<String, JsonNode> recorded : answers.properties()) {
                 NodeApi.Answer answer = await(recorded.getKey())
                         .pollDelay(Duration.ZERO)
-                        .atMost(ProcessCluster.LIMIT)
+                        .atMost(ProcessCluster.TIMEOUT)
                         .until(() -> node.get(recorded.getKey()), one -> one.status() != 503);
                 assertThat(answer.status()).as("%s", answer).isEqualTo(200);
                 assertIncludes(answer.json(), recorded.getValue(), node.base() + recorded.getKey() + " ");

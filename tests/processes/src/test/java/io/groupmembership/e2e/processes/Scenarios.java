@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.ProbeProcess.Kind;
 import io.groupmembership.e2e.processes.ProbeProcess.Language;
 import io.groupmembership.e2e.processes.ProbeProcess.Manner;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** What the scenarios for the libraries of all languages share: a cluster, and a group for each test. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 abstract class Scenarios {
     /** No promise runs out while a test waits, so only an acknowledgement can explain a handover. */
     static final Map<String, Integer> ENDLESS = Map.of("intervalMillis", 30_000, "misses", 10);
@@ -39,7 +39,7 @@ abstract class Scenarios {
     static ProcessCluster cluster;
 
     Group group;
-    private final List<Started.Part> parts = new ArrayList<>();
+    private final List<StartedResources.Part> parts = new ArrayList<>();
 
     record Application(AgentProcess agent, ProbeProcess probe) {}
 
@@ -55,7 +55,7 @@ abstract class Scenarios {
 
     @AfterEach
     void endProcesses() {
-        parts.forEach(Started.Part::end);
+        parts.forEach(StartedResources.Part::end);
     }
 
     /** The lead and a single shard follow the same rules. */
@@ -143,7 +143,7 @@ abstract class Scenarios {
     static void assertStandsBy(ProbeProcess probe) {
         await("the next member stands by")
                 .during(Duration.ofSeconds(1))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .failFast("it has started", () -> !probe.lines("start").isEmpty())
                 .until(() -> probe.token() == 0);
     }

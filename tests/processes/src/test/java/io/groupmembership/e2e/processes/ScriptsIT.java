@@ -27,7 +27,7 @@ class ScriptsIT {
 
     @Test
     void noScriptHasAWarning(@TempDir Path directory) throws Exception {
-        Path root = Objects.requireNonNull(Home.gm().getParent());
+        Path root = Objects.requireNonNull(BuildHome.gm().getParent());
         List<String> command =
                 new ArrayList<>(List.of("shellcheck", "--check-sourced", "--severity=warning", "--format=gcc"));
         Files.walkFileTree(root, new SimpleFileVisitor<>() {

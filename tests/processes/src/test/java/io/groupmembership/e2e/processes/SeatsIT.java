@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents with short leases, on nodes that each name a machine of their own. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class SeatsIT {
     /** It leaves 2.4 s for a takeover that needs over 4 s here, and is long enough for two busy cores. */
     private static final Map<String, Integer> TOO_SHORT_FOR_ONE = Map.of("intervalMillis", 600, "misses", 6);
@@ -54,7 +54,7 @@ class SeatsIT {
     }
 
     private static void awaitOutput(AgentProcess agent, String line) {
-        await(line).atMost(Nodes.LIMIT).until(() -> agent.output().contains(line));
+        await(line).atMost(Nodes.TIMEOUT).until(() -> agent.output().contains(line));
     }
 
     @Test
@@ -82,7 +82,7 @@ class SeatsIT {
 
     @Test
     void neitherANewPolicyNorTheDeathOfAnyNodeFencesAMember() throws Exception {
-        Group group = new Group(cluster, "steady").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "steady").withPolicy(Group.SLOW_HEARTBEATS);
         AgentProcess before = join(group, "a", "x");
         group.withPolicy(TOO_SHORT_FOR_ONE);
         AgentProcess after = join(group, "b", "y");
@@ -93,17 +93,17 @@ class SeatsIT {
             awaitSeats(victim, 0);
             // the leader updates this list at its next turn
             await("the seats move")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> settlingNodes().contains(victim));
             cluster.restart(victim);
             awaitSeats(victim, 2);
             await("the seats settle")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> settlingNodes().isEmpty());
         }
-        group.withPolicy(Group.PATIENT);
+        group.withPolicy(Group.SLOW_HEARTBEATS);
         await().during(Duration.ofSeconds(4))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> group.view().path("view").asLong() == view);
 
         assertThat(before.states()).doesNotContain("fenced");
@@ -117,7 +117,7 @@ class SeatsIT {
 
     private static void awaitSeats(String nodeId, int members) {
         await(nodeId + " monitors " + members)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> cluster.apis()
                                 .getFirst()
@@ -132,7 +132,7 @@ class SeatsIT {
 
     @Test
     void aMemberLeavesTheMonitorOnItsOwnMachine() throws Exception {
-        Group group = new Group(cluster, "apart").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "apart").withPolicy(Group.SLOW_HEARTBEATS);
         AgentProcess first = join(group, "a", "x");
         String monitor = group.view().at("/members/0/monitor").asText();
         first.terminate();

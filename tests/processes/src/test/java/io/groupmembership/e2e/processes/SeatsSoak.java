@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** 50 agents at 100 ms x 4 beside 10,000 members at the default policy: what it costs, and whom it harms. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class SeatsSoak {
     private static final Duration TIME = Duration.ofMinutes(Integer.getInteger("gm.minutes", 30));
     private static final int AGENTS = 50;
@@ -50,7 +50,7 @@ class SeatsSoak {
         agents.forEach(AgentProcess::incarnation);
         quick.withPolicy(Map.of("intervalMillis", 100, "misses", 4));
         // until the leases of the default policy have expired
-        await().pollDelay(Duration.ofSeconds(20)).atMost(Nodes.LIMIT).until(() -> true);
+        await().pollDelay(Duration.ofSeconds(20)).atMost(Nodes.TIMEOUT).until(() -> true);
     }
 
     @ParameterizedTest(name = "beside a process that takes a core: {0}")

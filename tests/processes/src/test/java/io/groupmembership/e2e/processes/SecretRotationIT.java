@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The secret that heartbeats are sealed with is changed while members live, and nothing is started again. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class SecretRotationIT {
     private static final int AGENTS = Boolean.getBoolean("gm.soak") ? 200 : 4;
@@ -53,7 +53,7 @@ class SecretRotationIT {
 
         replace(secrets, old + added);
         await("all nodes use the new secret")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster.apis())
                         .allSatisfy(node -> assertThat(keyIdFor(node)).isEqualTo(2)));
         replace(secrets, added);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -28,24 +28,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The recipes of the manual run their job once in real servers, whatever happens. The test prints each gap. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "go", "python-tools"})
 class ServersIT {
-    private static final Path DOCS = Home.PATH.resolve("docs");
+    private static final Path DOCS = BuildHome.PATH.resolve("docs");
     private static final Path PAGE = DOCS.resolve("servers.md");
     private static final Pattern WORK = Pattern.compile("([ab]) works in process (\\d+) with token (\\d+)\n");
 
     @TempDir
     static Path directory;
 
-    private static OwnMachine machine;
+    private static IsolatedMachine machine;
 
     private record Copy(String member, String pid, String token) {}
 
     @BeforeAll
     static void install() throws Exception {
-        machine = OwnMachine.start(directory);
-        Files.createSymbolicLink(directory.resolve("gm"), Home.gm());
+        machine = IsolatedMachine.start(directory);
+        Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         for (String name : List.of("reports.py", "poller.py", "cache/main.go")) {
             // so that a short overlap shows
             Path file = ManualFile.save(PAGE, name, directory);
@@ -115,7 +115,7 @@ class ServersIT {
             join = commands.getLast();
             output = Files.createFile(directory.resolve(group + ".out"));
             start("a");
-            await("the job").atMost(Nodes.LIMIT).until(() -> join.prints(Files.readString(output)));
+            await("the job").atMost(Nodes.TIMEOUT).until(() -> join.prints(Files.readString(output)));
             start("b");
         }
 
@@ -164,7 +164,7 @@ class ServersIT {
             await("the job after " + what)
                     .pollInterval(Duration.ofMillis(20))
                     .during(Duration.ofSeconds(4))
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> {
                         writes.add(Files.getLastModifiedTime(output).toInstant());
                         Copy last = copies().getLast();

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.ShardOwners;
 import io.groupmembership.e2e.leaders.ShardOwners.Owner;
 import io.groupmembership.protocol.client.Shards;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents divide shards among Java applications, and among commands. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class ShardsIT {
     private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 1_000, "misses", 6);
@@ -96,7 +96,7 @@ class ShardsIT {
     }
 
     private static void awaitShards(Owner owner, int count) {
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> owner.started().size(), size -> size == count);
     }
@@ -159,7 +159,7 @@ class ShardsIT {
         };
 
         try (Shards _ = Shards.of(localApi(group("broken", 2), "a"), broken)) {
-            await().atMost(Nodes.LIMIT).until(() -> calls.contains("start 1"));
+            await().atMost(Nodes.TIMEOUT).until(() -> calls.contains("start 1"));
         }
 
         assertThat(calls).startsWith("start 0", "stop 0", "start 1", "stop 1");
@@ -184,7 +184,7 @@ class ShardsIT {
         cluster.kill(leader);
         cluster.restart(leader);
         both.getFirst().shards().close();
-        await().atMost(Nodes.LIMIT).ignoreExceptions().untilAsserted(() -> drain(group, "1", false));
+        await().atMost(Nodes.TIMEOUT).ignoreExceptions().untilAsserted(() -> drain(group, "1", false));
         awaitShards(both.getLast(), 1);
     }
 
@@ -192,7 +192,7 @@ class ShardsIT {
     @Test
     void theShardsOfACrashedMemberStartAfterItsRemoval() throws Exception {
         Group group = group("crashes", 100).withPolicy(Group.QUICK);
-        Owner heir = application(group, "heir");
+        Owner successor = application(group, "heir");
         List<Duration> times = new ArrayList<>();
         for (int left = Boolean.getBoolean("gm.soak") ? 21 : 1; left > 0; left--) {
             String id = "owner-" + left;
@@ -203,8 +203,8 @@ class ShardsIT {
 
             agent(id).signal(Signal.KILL);
 
-            awaitShards(heir, 100);
-            times.add(Duration.between(group.awaitRemovalTime(id), heir.startedAt()));
+            awaitShards(successor, 100);
+            times.add(Duration.between(group.awaitRemovalTime(id), successor.startedAt()));
             owner.shards().close();
         }
         assertThat(times).allMatch(Duration::isPositive);
@@ -244,7 +244,7 @@ class ShardsIT {
 
     private static void awaitCommands(Path log, String member, long count) {
         await(member + " runs " + count)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> starts(log).values().stream()
                                 .filter(start -> start.get(1).equals(member))
                                 .count()
@@ -263,7 +263,7 @@ class ShardsIT {
         ProcessHandle.of(Long.parseLong(Objects.requireNonNull(before.get("0")).get(2)))
                 .orElseThrow()
                 .destroyForcibly();
-        await("it starts again").atMost(Nodes.LIMIT).until(() -> !starts(log).equals(before));
+        await("it starts again").atMost(Nodes.TIMEOUT).until(() -> !starts(log).equals(before));
         assertThat(starts(log)).containsEntry("1", before.get("1")).containsEntry("3", before.get("3"));
 
         agent("a").signal(Signal.STOP);
@@ -289,7 +289,7 @@ class ShardsIT {
                 AgentProcess.join(
                         directory, cluster.urls(), "failing", "bad", "--per-shard", "--", "sh", "-c", "exit 7"));
         String named = "2 shards keep failing, such as shard 0 on bad with exit code 7";
-        await().atMost(Nodes.LIMIT).until(() -> gm("shards", "failing").out(), out -> out.contains(named));
+        await().atMost(Nodes.TIMEOUT).until(() -> gm("shards", "failing").out(), out -> out.contains(named));
         assertThat(gm("check").out()).contains("in default/failing, " + named);
         agent("bad").terminate();
         assertThat(agent("bad").exitStatus()).isZero();
@@ -298,7 +298,7 @@ class ShardsIT {
                 "bad",
                 AgentProcess.join(
                         directory, cluster.urls(), "failing", "bad", "--per-shard", "--move-failing", "--", "false"));
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> gm("shards", "failing").out(), out -> out.contains("2 shards keep failing"));
         awaitCommands(commands(group, "good"), "good", 2);
 
@@ -310,7 +310,7 @@ class ShardsIT {
     @Test
     void anAgentSaysThatItsGroupHasNoShardsAndWaitsForThem() throws Exception {
         Path log = commands(new Group(cluster, "late"), "a");
-        await().atMost(Nodes.LIMIT).until(() -> agent("a").output().contains("the group has no shards"));
+        await().atMost(Nodes.TIMEOUT).until(() -> agent("a").output().contains("the group has no shards"));
 
         assertThat(gm("shards", "late", "--count", "2").status()).isZero();
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Up to 65,536 shards on 10,000 members. Prints the times until the last owner has heard of its shards. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class ShardsSoak {
     private static final int MEMBERS = 10_000;
     private static final int SHARDS = 65_536;
@@ -52,7 +52,8 @@ class ShardsSoak {
             List<Long> millis = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
                 setCount(0);
-                await().atMost(Nodes.LIMIT).until(() -> summary().path("count").asInt() == 0);
+                await().atMost(Nodes.TIMEOUT)
+                        .until(() -> summary().path("count").asInt() == 0);
                 awaitRest();
                 Instant begun = Instant.now();
                 setCount(count);
@@ -69,7 +70,7 @@ class ShardsSoak {
         Instant heardAt = shards.heardAt();
         await("no change at rest")
                 .during(Duration.ofSeconds(20))
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> shards.heardAt().equals(heardAt));
         assertThat(nextIncarnation("probe-2"))
                 .as("each entry that moves or releases shards takes a number")
@@ -98,11 +99,12 @@ class ShardsSoak {
     }
 
     private static void awaitOwners(int takers, int count) {
-        await().atMost(Nodes.LIMIT).until(() -> shards.takers() == takers && shards.owned() == count);
+        await().atMost(Nodes.TIMEOUT).until(() -> shards.takers() == takers && shards.owned() == count);
     }
 
     private static void awaitRest() {
-        await().atMost(Nodes.LIMIT).until(() -> shards.heardAt().plusSeconds(1).isBefore(Instant.now()));
+        await().atMost(Nodes.TIMEOUT)
+                .until(() -> shards.heardAt().plusSeconds(1).isBefore(Instant.now()));
     }
 
     private static long nextIncarnation(String memberId) throws IOException, InterruptedException {

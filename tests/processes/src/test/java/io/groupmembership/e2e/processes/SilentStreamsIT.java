@@ -3,12 +3,12 @@ package io.groupmembership.e2e.processes;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.http.FollowedStream;
+import io.groupmembership.cli.http.EventStreamFollower;
 import io.groupmembership.client.GroupWatch;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.testing.FreePorts;
 import java.net.URI;
@@ -24,10 +24,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections that stop without a reset, as when a firewall forgets them. One test, because each waits for a minute. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class SilentStreamsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(110);
+    private static final Duration TIMEOUT = Duration.ofSeconds(110);
 
     @TempDir
     static Path directory;
@@ -53,20 +53,20 @@ class SilentStreamsIT {
                 GroupWatch ofAgent = GroupWatch.ofAgent(agent);
                 Lease lease = Lease.of(URI.create(toAgent.url()))) {
             for (GroupWatch watch : List.of(plain, ownClient, ofAgent)) {
-                watch.awaitView(LIMIT);
+                watch.awaitView(TIMEOUT);
             }
-            await().atMost(LIMIT).until(() -> lease.isValid() && !ofGm.isEmpty());
+            await().atMost(TIMEOUT).until(() -> lease.isValid() && !ofGm.isEmpty());
 
             toNode.silence();
             toAgent.silence();
             AgentProcess.join(directory, cluster.urls(), group.name(), "late").incarnation();
 
-            await("the lease expires").atMost(LIMIT).until(() -> !lease.isValid());
-            await("Lease").atMost(LIMIT).until(lease::isValid);
-            await("GroupWatch").atMost(LIMIT).until(() -> hasTwoMembers(plain));
-            await("the agent's /v1/watch").atMost(LIMIT).until(() -> hasTwoMembers(ofAgent));
-            await("gm watch").atMost(LIMIT).until(() -> ofGm.toString().contains("\"late\""));
-            await("GroupWatch with the application's client").atMost(LIMIT).until(() -> hasTwoMembers(ownClient));
+            await("the lease expires").atMost(TIMEOUT).until(() -> !lease.isValid());
+            await("Lease").atMost(TIMEOUT).until(lease::isValid);
+            await("GroupWatch").atMost(TIMEOUT).until(() -> hasTwoMembers(plain));
+            await("the agent's /v1/watch").atMost(TIMEOUT).until(() -> hasTwoMembers(ofAgent));
+            await("gm watch").atMost(TIMEOUT).until(() -> ofGm.toString().contains("\"late\""));
+            await("GroupWatch with the application's client").atMost(TIMEOUT).until(() -> hasTwoMembers(ownClient));
         } finally {
             gm.interrupt();
             usual.shutdownNow();
@@ -79,7 +79,7 @@ class SilentStreamsIT {
 
     private static void followAsGmWatch(List<URI> nodes, Group group, List<String> events) {
         try {
-            new FollowedStream(Connector.PLAIN, nodes, LIMIT, "", _ -> {})
+            new EventStreamFollower(Connector.PLAIN, nodes, TIMEOUT, "", _ -> {})
                     .follow(Request.get(group.path() + "?watch=true"), event -> events.add(event.data()));
         } catch (InterruptedException e) {
             // the test has ended

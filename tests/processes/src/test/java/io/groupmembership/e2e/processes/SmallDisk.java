@@ -1,13 +1,13 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A file system of a few megabytes, in memory, mounted where a test wants it. */
-public final class SmallDisk implements Started.Part {
+public final class SmallDisk implements StartedResources.Part {
     private static final String FILLER = "filler";
     private static final int CHUNK_BYTES = 64 * 1024;
 
@@ -24,7 +24,7 @@ public final class SmallDisk implements Started.Part {
         if (status != 0) {
             throw new IOException("can't mount a tmpfs on " + place);
         }
-        return Started.add(new SmallDisk(place));
+        return StartedResources.add(new SmallDisk(place));
     }
 
     /** Takes all the space but some. */

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.client.spring.LeaderOnly;
 import io.groupmembership.client.spring.Leadership;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** How a Spring application hears of the lead, and what a handover waits for. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class SpringLeadIT {
     @TempDir
@@ -60,7 +60,7 @@ class SpringLeadIT {
         }
 
         void awaitEvents(Class<?>... types) {
-            await().atMost(ProcessCluster.LIMIT)
+            await().atMost(ProcessCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(events).hasExactlyElementsOfTypes(types));
         }
     }
@@ -235,7 +235,7 @@ class SpringLeadIT {
             group.assertLeadStays();
             assertThat(closing.isAlive()).isTrue();
             gate.open();
-            assertThat(closing.join(ProcessCluster.LIMIT)).isTrue();
+            assertThat(closing.join(ProcessCluster.TIMEOUT)).isTrue();
             group.awaitNextLeader();
         }
     }
@@ -247,12 +247,12 @@ class SpringLeadIT {
 
         void pass() throws InterruptedException {
             arrivals.incrementAndGet();
-            assertThat(opened.await(ProcessCluster.LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(opened.await(ProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         }
 
         void awaitArrival() {
-            await().atMost(ProcessCluster.LIMIT).until(() -> arrivals.get() > 0);
+            await().atMost(ProcessCluster.TIMEOUT).until(() -> arrivals.get() > 0);
         }
 
         void open() {

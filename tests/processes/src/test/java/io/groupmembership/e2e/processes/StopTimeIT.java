@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.Writers.Member;
 import io.groupmembership.e2e.processes.Writers.Run;
 import io.groupmembership.protocol.clock.BootClock;
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How the stop time of {@code --while-leader} fits a group's policy, on nodes with the default timeouts. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "iptables", "cc"})
 class StopTimeIT {
     private static final int GROUPS = 6;
-    private static final Duration USUAL_LEASE = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
     @TempDir
     static Path directory;
@@ -66,7 +66,7 @@ class StopTimeIT {
             String victim = (raftLeader ? List.of(cluster.leader()) : cluster.followers())
                     .stream().filter(monitors::contains).findFirst().orElseThrow();
             cluster.kill(victim);
-            awaitLeasesBeyond(USUAL_LEASE, runs);
+            awaitLeasesBeyond(DEFAULT_LEASE, runs);
             cluster.restart(victim);
         }
 
@@ -89,10 +89,10 @@ class StopTimeIT {
         writers.group().withPolicy(Map.of("intervalMillis", 1_000, "misses", 7));
 
         await("the agent says so")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> first.agent().output().contains("to stop instead of 5s"));
         Run leader = writers.awaitRun(0, 1);
-        awaitLeasesBeyond(USUAL_LEASE, List.of(leader));
+        awaitLeasesBeyond(DEFAULT_LEASE, List.of(leader));
         assertThat(writers.journal().warnedRuns()).doesNotContain(leader.token());
         leader.agent().signal(Signal.STOP);
         writers.awaitSuccessor(leader);
@@ -122,7 +122,7 @@ class StopTimeIT {
         writers.awaitMembers();
 
         await("a warning")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> tight.agent().output().contains("warning"));
         assertThat(usual.agent().output()).doesNotContain("warning");
     }
@@ -132,7 +132,7 @@ class StopTimeIT {
         long nanos = BootClock.system().nanos() + time.toNanos();
         for (Run run : runs) {
             await("a later lease")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .pollInterval(Duration.ofMillis(250))
                     .until(
                             () -> run.member().api().get("/v1/self").json(),

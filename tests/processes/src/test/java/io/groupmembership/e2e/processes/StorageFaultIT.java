@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node whose directory is wrong or damaged says so and stays down, or recovers; it never takes part with something
  * else in its head than the others.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class StorageFaultIT {
     private static final int CONFIGURATION = 3;
@@ -43,7 +43,7 @@ class StorageFaultIT {
     static void start() throws Exception {
         cluster = ProcessCluster.create(directory.resolve("cluster"), "-Dgm.snapshot-entries=50")
                 .startAll();
-        Group group = group().withPolicy(Group.PATIENT);
+        Group group = group().withPolicy(Group.SLOW_HEARTBEATS);
         for (int i = 0; i < 5; i++) {
             group.join(cluster.apis().get(i % 3), "m-" + i, "127.0.0.1:9", "tcp");
         }
@@ -57,7 +57,7 @@ class StorageFaultIT {
             }
         }
         for (String nodeId : cluster.nodeIds()) {
-            await(nodeId + " is ready").atMost(ProcessCluster.LIMIT).until(() -> cluster.isReady(nodeId));
+            await(nodeId + " is ready").atMost(ProcessCluster.TIMEOUT).until(() -> cluster.isReady(nodeId));
         }
     }
 
@@ -206,7 +206,7 @@ class StorageFaultIT {
         FileTime now = FileTime.from(Instant.now());
         FileTime since = before.compareTo(now) > 0 ? before : now;
         await("notes of " + nodeId)
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> Files.getLastModifiedTime(notes).compareTo(since) > 0);
     }
 
@@ -316,7 +316,7 @@ class StorageFaultIT {
         cluster.start(node);
 
         await(node + " has mended it, or ended")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> cluster.isReady(node) || !cluster.isRunning(node));
 
         if (!cluster.isRunning(node)) {

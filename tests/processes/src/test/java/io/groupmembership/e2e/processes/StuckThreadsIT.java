@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A debugger holds one thread of a node, while the rest of its process goes on. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 class StuckThreadsIT {
     private static final String MONITOR = "io.groupmembership.node.monitor.HeartbeatDetector";
@@ -76,18 +76,18 @@ class StuckThreadsIT {
             long beginNanos = System.nanoTime();
 
             await("another leader")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> !List.of("", stuck).contains(leaderAt(other)));
             write(other);
             System.out.println("with a stuck " + part + ", another leader wrote after "
                     + since(beginNanos).toMillis() + " ms");
 
-            await("the stall").atMost(Nodes.LIMIT).until(() -> stallOf(stuck).equals(part));
+            await("the stall").atMost(Nodes.TIMEOUT).until(() -> stallOf(stuck).equals(part));
             NodeApi.Answer ready = cluster.api(stuck).get(READY);
             assertThat(ready.status()).isEqualTo(503);
             assertThat(ready.text()).contains("stalled");
             await("it knows the leader")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> cluster.api(stuck)
                             .get(READY)
                             .json()
@@ -98,11 +98,11 @@ class StuckThreadsIT {
             assertThat(transfer.status()).as("%s", transfer).isNotZero();
             write(other);
 
-            await().atMost(Nodes.LIMIT).until(() -> since(beginNanos).compareTo(PAST_A_LEASE) > 0);
+            await().atMost(Nodes.TIMEOUT).until(() -> since(beginNanos).compareTo(PAST_A_LEASE) > 0);
             assertThat(cluster.leader()).isNotEqualTo(stuck);
         }
 
-        await("it is ready again").atMost(Nodes.LIMIT).until(() -> cluster.isReady(stuck));
+        await("it is ready again").atMost(Nodes.TIMEOUT).until(() -> cluster.isReady(stuck));
         for (AgentProcess agent : agents) {
             assertThat(agent.output()).doesNotContain("fenced", "removed");
         }
@@ -116,7 +116,7 @@ class StuckThreadsIT {
             List.of(first, second, third).forEach(debugger -> debugger.holdAt(MONITOR, "pass"));
             for (String nodeId : cluster.nodeIds()) {
                 await("the stall")
-                        .atMost(Nodes.LIMIT)
+                        .atMost(Nodes.TIMEOUT)
                         .until(() -> stallOf(nodeId).equals("monitor"));
             }
 
@@ -130,7 +130,7 @@ class StuckThreadsIT {
         try (Debugger debugger = new Debugger(cluster.pid(stuck))) {
             debugger.holdAt(STATE, "apply");
             write(cluster.api(cluster.leader()));
-            await("the stall").atMost(Nodes.LIMIT).until(() -> stallOf(stuck).equals("state-machine"));
+            await("the stall").atMost(Nodes.TIMEOUT).until(() -> stallOf(stuck).equals("state-machine"));
 
             cluster.terminate(stuck);
 
@@ -158,7 +158,7 @@ class StuckThreadsIT {
             List.of(first, second)
                     .forEach(one -> one.holdAt("org.apache.ratis.server.impl.LeaderElection", "submitRequests"));
             cluster.kill(cluster.leader());
-            await().atMost(Nodes.LIMIT)
+            await().atMost(Nodes.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(node.get("/q/metrics").text())
                             .containsPattern("gm_leases_lapsed_total [1-9]")
@@ -179,23 +179,24 @@ class StuckThreadsIT {
         NodeApi health = new NodeApi(URI.create("http://127.0.0.1:" + port));
         cluster.kill("node-1");
         cluster.start("node-1", "-Dgm.health-port=" + port);
-        await().atMost(Nodes.LIMIT)
+        await().atMost(Nodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> health.get(READY).status() == 200);
 
         try (Debugger debugger = new Debugger(cluster.pid("node-1"))) {
             debugger.holdAt("io.groupmembership.node.http.RequestGate", "admit");
             var _ = cluster.api("node-1").getLater("/v1/groups");
-            await().atMost(Nodes.LIMIT).until(() -> health.get("/q/health/live").status() == 503);
+            await().atMost(Nodes.TIMEOUT)
+                    .until(() -> health.get("/q/health/live").status() == 503);
         }
 
-        await().atMost(Nodes.LIMIT).until(() -> health.get("/q/health/live").status() == 200);
+        await().atMost(Nodes.TIMEOUT).until(() -> health.get("/q/health/live").status() == 200);
     }
 
     private void joinUntilOneIsMonitoredBy(String nodeId) throws IOException, InterruptedException {
         NodeApi node = cluster.apis().getFirst();
         await("all nodes are live")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() ->
                         node.get("/v1/nodes").json().findValuesAsText("live").equals(List.of("true", "true", "true")));
         Group group = new Group(cluster, GROUP);
@@ -228,7 +229,7 @@ class StuckThreadsIT {
 
     private static void write(NodeApi node) {
         await("a write")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .until(() ->
                         node.putText("/v1/namespaces/default/kv/stuck", "v").status() < 300);

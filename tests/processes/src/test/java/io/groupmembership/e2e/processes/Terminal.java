@@ -3,7 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A shell into which a test types commands of the manual. */
-final class Terminal implements Started.Part {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+final class Terminal implements StartedResources.Part {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** What only looks, and may come too early. */
     private static final Pattern READ = Pattern.compile("\\./gm (groups|members|explain|kv get) .*|\\./gm groups");
@@ -48,7 +48,7 @@ final class Terminal implements Started.Part {
         // without a terminal, curl reports its progress
         Files.writeString(directory.resolve(".curlrc"), "silent\nshow-error\n");
         builder.environment().put("CURL_HOME", directory.toString());
-        Terminal terminal = Started.add(new Terminal(builder.start(), screen));
+        Terminal terminal = StartedResources.add(new Terminal(builder.start(), screen));
         // whoever enters another namespace of mounts is in its root directory
         terminal.keys.write("cd '" + directory + "'\n");
         return terminal;
@@ -56,7 +56,7 @@ final class Terminal implements Started.Part {
 
     /** Types a command, and waits for what the manual says; a command that goes on after it is left alone. */
     void type(ManualCommand command) throws IOException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             int before = text().length();
             typed++;
@@ -64,7 +64,7 @@ final class Terminal implements Started.Part {
             keys.flush();
             Pattern ended = Pattern.compile("\n==== " + typed + " ended with (\\d+)\n");
             String printed = await("%s to print\n%s".formatted(command.text(), command.output()))
-                    .atMost(LIMIT)
+                    .atMost(TIMEOUT)
                     .until(
                             () -> text().substring(before),
                             text -> ended.matcher(text).find()
@@ -92,12 +92,12 @@ final class Terminal implements Started.Part {
     /** Waits until the last line of a command that goes on begins like this. */
     void awaitLast(String beginning) {
         await("the line " + beginning)
-                .atMost(LIMIT)
+                .atMost(TIMEOUT)
                 .until(() -> text().lines().toList().getLast().startsWith(beginning));
     }
 
     void awaitLine(String line) {
-        await("the line " + line).atMost(LIMIT).until(() -> text().lines().anyMatch(line::equals));
+        await("the line " + line).atMost(TIMEOUT).until(() -> text().lines().anyMatch(line::equals));
     }
 
     private String text() throws IOException {

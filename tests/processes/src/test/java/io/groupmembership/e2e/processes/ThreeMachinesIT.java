@@ -1,6 +1,6 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's steps for three machines work as they stand there: install, lose two, recover, restore. */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "iptables", "curl"})
 class ThreeMachinesIT {
     private static final String CHECK = "gm check --server 10.0.0.1:7700,10.0.0.2:7700,10.0.0.3:7700";
@@ -22,7 +22,7 @@ class ThreeMachinesIT {
     static Path directory;
 
     private static List<ManualCommand> manual(String page, String heading, int block) throws IOException {
-        return ManualCommand.below(Home.PATH.resolve("docs").resolve(page), heading)
+        return ManualCommand.below(BuildHome.PATH.resolve("docs").resolve(page), heading)
                 .get(block);
     }
 
@@ -34,7 +34,7 @@ class ThreeMachinesIT {
                 .toList();
     }
 
-    private static PackageMachine emptyNode(OwnMachine bridge, int number) throws Exception {
+    private static PackageMachine emptyNode(IsolatedMachine bridge, int number) throws Exception {
         PackageMachine machine = PackageMachine.start(bridge, directory, number);
         machine.type(as("node-" + number, number, manual("install.md", "Three machines", 0)));
         return machine;
@@ -52,7 +52,7 @@ class ThreeMachinesIT {
 
     @Test
     void oneNodeGrowsToThreeLosesTwoIsRecoveredAndIsRestoredAtNewAddresses() throws Exception {
-        OwnMachine bridge = PackageMachine.bridge(directory);
+        IsolatedMachine bridge = PackageMachine.bridge(directory);
         PackageMachine survivor = installThreeAndLoseTwo(bridge);
         List<PackageMachine> added = recover(bridge, survivor);
         for (PackageMachine machine : added) {
@@ -61,7 +61,7 @@ class ThreeMachinesIT {
         restore(bridge, survivor);
     }
 
-    private static PackageMachine installThreeAndLoseTwo(OwnMachine bridge) throws Exception {
+    private static PackageMachine installThreeAndLoseTwo(IsolatedMachine bridge) throws Exception {
         PackageMachine first = PackageMachine.start(bridge, directory, 1);
         first.type(manual("install.md", "The Debian package", 0));
         eventually(first, "gm kv put early alone --server 127.0.0.1:7700", "early");
@@ -92,7 +92,7 @@ class ThreeMachinesIT {
         return third;
     }
 
-    private static List<PackageMachine> recover(OwnMachine bridge, PackageMachine survivor) throws Exception {
+    private static List<PackageMachine> recover(IsolatedMachine bridge, PackageMachine survivor) throws Exception {
         survivor.type(manual("recovery.md", "Recovery outside Kubernetes", 0));
         survivor.type("gm kv get late --server 10.0.0.3:7700", "without-second");
         survivor.type("gm recover --admin 10.0.0.3:7740 -o json 2>/dev/null | grep -F '\"recoveryEpoch\" : 1,'", "");
@@ -114,7 +114,7 @@ class ThreeMachinesIT {
         return added;
     }
 
-    private static void restore(OwnMachine bridge, PackageMachine survivor) throws Exception {
+    private static void restore(IsolatedMachine bridge, PackageMachine survivor) throws Exception {
         fails(survivor, "gm backup early.gmbackup --volume /var/lib/groupmembership/node", "node-3 is running");
         survivor.type(manual("backup.md", "From a stopped volume", 0));
         survivor.type(manual("backup.md", "Restoring onto several machines", 0));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.certificates.CertificateRequest;
-import io.groupmembership.cli.certs.CertificateSet;
+import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.cli.local.ClusterDirectory;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.SteadyRequests;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CA and all certificates are changed while nodes and members live, and nothing is started again. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Tag("long")
 @Needs("openssl")
 class TlsIT {
@@ -61,7 +61,7 @@ class TlsIT {
     /** Of a read that a majority confirms. */
     private static int status(HttpClient client, URI url) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(url.resolve("/v1/namespaces/default/groups/" + GROUP))
-                .timeout(ProcessCluster.LIMIT)
+                .timeout(ProcessCluster.TIMEOUT)
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
@@ -78,9 +78,9 @@ class TlsIT {
     /** Certificates are backdated by an hour, so one with ten minutes left is in the last fifth of its life. */
     @Test
     void theLogAndGmCheckWarnBeforeACertificateExpires(@TempDir Path own) throws Exception {
-        CertificateSet set = new ClusterDirectory(own).tls().set();
+        CertificateDirectory set = new ClusterDirectory(own).tls().certificates();
         ProcessCluster cluster = ProcessCluster.create(own);
-        set.make("first", LIFE, Instant.now());
+        set.create("first", LIFE, Instant.now());
         issue(set, "admin", CertificateRequest.ADMINISTRATORS);
         cluster.startAll();
         String[] check = {
@@ -101,7 +101,7 @@ class TlsIT {
 
         renew(set, "--life", "10m");
 
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster.log("node-1"))
                         .content()
                         .contains("this node's certificate expires at", "gm certs renew"));
@@ -116,7 +116,7 @@ class TlsIT {
     void nodesAgentsAndGmUseCertificatesAsOtherIssuersMakeThem(@TempDir Path own) throws Exception {
         OpensslIssuer issuer = OpensslIssuer.create(own);
         Path data = own.resolve("data");
-        CertificateSet set = new ClusterDirectory(data).tls().set();
+        CertificateDirectory set = new ClusterDirectory(data).tls().certificates();
         ProcessCluster cluster = ProcessCluster.create(data);
         Iterator<KeyForm> forms =
                 List.of(KeyForm.RSA_PKCS1, KeyForm.P521_SEC1, KeyForm.ED25519).iterator();
@@ -166,9 +166,9 @@ class TlsIT {
     @Test
     void noRequestFailsAndNobodyGoesWhileTheCaIsChanged() throws Exception {
         // given three nodes and three agents over TLS, and requests
-        CertificateSet set = new ClusterDirectory(directory).tls().set();
+        CertificateDirectory set = new ClusterDirectory(directory).tls().certificates();
         ProcessCluster cluster = ProcessCluster.create(directory);
-        set.make("first", LIFE, Instant.now());
+        set.create("first", LIFE, Instant.now());
         issue(set, "admin", CertificateRequest.ADMINISTRATORS);
         cluster.startAll();
         List<AgentProcess> agents = new ArrayList<>();
@@ -193,7 +193,7 @@ class TlsIT {
                 }
             });
         }
-        SteadyRequests requests = Started.add(SteadyRequests.begin(asked, BETWEEN_ROUNDS));
+        SteadyRequests requests = StartedResources.add(SteadyRequests.begin(asked, BETWEEN_ROUNDS));
         requests.goOn();
 
         // when the new CA is trusted by all
@@ -201,7 +201,7 @@ class TlsIT {
         issue(set, "newcomer", "people");
         SSLContext newcomer = context(set.directory("newcomer"), set);
         await("nodes trust the new CA")
-                .atMost(ProcessCluster.LIMIT)
+                .atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(urls)
                         .allSatisfy(url -> assertThat(isServed(newcomer, url)).isTrue()));
         letAllRead(requests);
@@ -242,11 +242,11 @@ class TlsIT {
         requests.goOn();
     }
 
-    private static void issue(CertificateSet set, String name, String group) throws IOException {
+    private static void issue(CertificateDirectory set, String name, String group) throws IOException {
         set.issue(name, CertificateRequest.client(name, List.of(group), LIFE), false, Instant.now());
     }
 
-    private static void renew(CertificateSet set, String... step) throws IOException, InterruptedException {
+    private static void renew(CertificateDirectory set, String... step) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(
                 List.of("certs", "renew", "--directory", set.path().toString()));
         arguments.addAll(List.of(step));
@@ -254,7 +254,7 @@ class TlsIT {
         assertThat(run.status()).as("%s", run).isZero();
     }
 
-    private static AgentProcess agent(ProcessCluster cluster, CertificateSet set, String id) throws IOException {
+    private static AgentProcess agent(ProcessCluster cluster, CertificateDirectory set, String id) throws IOException {
         issue(set, id, "agents");
         Map<String, String> environment = Map.of(
                 "GM_CA", set.directory(id).resolve("ca.crt").toString(),
@@ -264,7 +264,7 @@ class TlsIT {
     }
 
     /** Trusts what the set trusts, and shows what a directory has. */
-    private static SSLContext context(Path shown, CertificateSet set) throws Exception {
+    private static SSLContext context(Path shown, CertificateDirectory set) throws Exception {
         TlsFiles files = new TlsFiles(
                 set.bundleFile(), Optional.of(shown.resolve("tls.crt")), Optional.of(shown.resolve("tls.key")));
         return ReloadingTls.of(files).sslContext();

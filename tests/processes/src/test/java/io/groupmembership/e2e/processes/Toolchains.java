@@ -11,15 +11,15 @@ import java.util.Map;
 
 /** Runs the tools of Python and Go, none of which may use the network. */
 final class Toolchains {
-    static final Path PYTHON = Home.PATH.resolve("libs/python");
-    static final Path GO = Home.PATH.resolve("libs/go");
-    static final Path PROBES = Home.PATH.resolve("tests/libraries");
+    static final Path PYTHON = BuildHome.PATH.resolve("libs/python");
+    static final Path GO = BuildHome.PATH.resolve("libs/go");
+    static final Path PROBES = BuildHome.PATH.resolve("tests/libraries");
 
     /** With the flags of the tests' other Go programs, so that the standard library is compiled only once. */
     static final Map<String, String> GO_SETTINGS =
             Map.of("CGO_ENABLED", "0", "GOFLAGS", "-trimpath -buildvcs=false", "GOPROXY", "off", "GOWORK", "off");
 
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private Toolchains() {}
 
@@ -49,7 +49,7 @@ final class Toolchains {
         builder.environment().putAll(environment);
         Process process = builder.start();
         try {
-            boolean succeeded = process.waitFor(LIMIT) && process.exitValue() == 0;
+            boolean succeeded = process.waitFor(TIMEOUT) && process.exitValue() == 0;
             String printed = Files.readString(output);
             assertThat(succeeded)
                     .as("%s succeeds; it printed\n%s", String.join(" ", command), printed)

@@ -1,7 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import com.sun.net.httpserver.HttpServer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** Takes what a node sends by OTLP over HTTP. The names in it are plain text, whatever is around them. */
-record TraceCollector(HttpServer server, List<String> bodies) implements Started.Part {
+record TraceCollector(HttpServer server, List<String> bodies) implements StartedResources.Part {
     static TraceCollector start() throws IOException {
         List<String> bodies = new CopyOnWriteArrayList<>();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

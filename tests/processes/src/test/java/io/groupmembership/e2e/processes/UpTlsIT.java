@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.LocalPorts;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code gm up --tls}, and everything that is called over it: commands, agents, administration. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class UpTlsIT {
     @TempDir
     static Path directory;
@@ -28,7 +28,7 @@ class UpTlsIT {
     private static String servers = "";
 
     /** Whatever a test has left running behind {@code gm up}. */
-    private record Up(Path data) implements Started.Part {
+    private record Up(Path data) implements StartedResources.Part {
         @Override
         public void end() {
             try {
@@ -59,7 +59,7 @@ class UpTlsIT {
         List<NodePorts> ports = LocalPorts.free(3);
         basePort = ports.getFirst().http() - 1;
         servers = ports.stream().map(node -> "https://127.0.0.1:" + node.http()).collect(Collectors.joining(","));
-        Started.add(new Up(data()));
+        StartedResources.add(new Up(data()));
 
         GmRun up = upAgain("--tls");
 
@@ -116,11 +116,11 @@ class UpTlsIT {
 
         assertThat(agent.incarnation()).isPositive();
         assertThat(done("members", "encrypted")).contains("a ");
-        await().atMost(ProcessCluster.LIMIT).until(() -> watch.outText().contains("\"encrypted\""));
+        await().atMost(ProcessCluster.TIMEOUT).until(() -> watch.outText().contains("\"encrypted\""));
         watch.end();
         agent.terminate();
         assertThat(agent.exitStatus()).isZero();
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .until(() -> !GmRun.of(
                                 directory,
                                 Map.of("GM_SERVER", servers, "GM_CA", ca()),
@@ -149,7 +149,7 @@ class UpTlsIT {
                 .contains("https://");
         AgentProcess agent = AgentProcess.join(
                 directory, Map.of("GM_CA", other.resolve("ca.crt").toString()), servers, "encrypted", "stranger");
-        await().atMost(ProcessCluster.LIMIT).until(() -> agent.output().contains("none of the CAs in"));
+        await().atMost(ProcessCluster.TIMEOUT).until(() -> agent.output().contains("none of the CAs in"));
         agent.kill();
     }
 
@@ -159,7 +159,7 @@ class UpTlsIT {
 
         assertThat(done(here("status"))).contains("ready", "https://");
         // a node that is too far behind is refused
-        await().atMost(ProcessCluster.LIMIT).untilAsserted(() -> done(here("nodes", "transfer", "node-2")));
+        await().atMost(ProcessCluster.TIMEOUT).untilAsserted(() -> done(here("nodes", "transfer", "node-2")));
         done(here("backup", directory.resolve("state.backup").toString()));
         GmRun nobody = GmRun.of(
                 directory,

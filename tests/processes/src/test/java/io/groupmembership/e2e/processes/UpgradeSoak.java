@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.client.KeyValues;
 import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
+import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The cluster is old and large, and today's nodes have the memory of a default pod.
  * It needs the builds of those releases: {@code gm soak upgrade} makes them.
  */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class UpgradeSoak {
     private static final String FIRST = "5302b4e";
     private static final String SECOND = "378d585c";
@@ -60,7 +60,7 @@ class UpgradeSoak {
      * A node that comes back for the second time within two minutes is not live before it has been heard of for as long
      * as a takeover and a removal take: 65 s with the long leases here. A node of 5302b4e is ready only once it is live.
      */
-    private static final Duration UNTIL_LIVE = Nodes.LIMIT.multipliedBy(2);
+    private static final Duration UNTIL_LIVE = Nodes.TIMEOUT.multipliedBy(2);
 
     @TempDir
     static Path directory;
@@ -75,7 +75,7 @@ class UpgradeSoak {
             () -> launches.stream().flatMap(launch -> launch.apis().stream()).toList();
 
     /** What would be a load on the next test. */
-    private final List<Started.Part> parts = new ArrayList<>();
+    private final List<StartedResources.Part> parts = new ArrayList<>();
 
     /** Where members without an agent answer. */
     private final Listener site;
@@ -90,7 +90,7 @@ class UpgradeSoak {
     @AfterEach
     void endAll() throws IOException {
         site.close();
-        parts.forEach(Started.Part::end);
+        parts.forEach(StartedResources.Part::end);
         launches.forEach(ProcessCluster::end);
     }
 
@@ -102,15 +102,15 @@ class UpgradeSoak {
         ProcessCluster today = today(state);
         Group members = new Group(all, "members").withPolicy(Group.SEATED);
         List<AgentProcess> agents = List.of(
-                AgentProcess.ofBuild(Home.ofRelease(FIRST), directory, released.urls(), "members", "old-1"),
-                AgentProcess.ofBuild(Home.ofRelease(FIRST), directory, released.urls(), "members", "old-2"),
+                AgentProcess.ofBuild(BuildHome.ofRelease(FIRST), directory, released.urls(), "members", "old-1"),
+                AgentProcess.ofBuild(BuildHome.ofRelease(FIRST), directory, released.urls(), "members", "old-2"),
                 AgentProcess.join(directory, released.urls(), "members", "new-1"),
                 AgentProcess.join(directory, released.urls(), "members", "new-2"));
         parts.addAll(agents);
         agents.forEach(AgentProcess::incarnation);
         JsonNode before = members.view();
-        Group joiners = new Group(all, "joiners").withPolicy(Group.PATIENT);
-        JoinStream joins = startJoins(joiners);
+        Group joiners = new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS);
+        JoinWorkload joins = startJoins(joiners);
 
         // when
         move(released, today, joins, () -> {});
@@ -149,15 +149,15 @@ class UpgradeSoak {
         ProcessCluster held = today(state, "-Dgm.max-format-level=2");
         ProcessCluster lifted = today(state);
         Candidates mixed = candidates("mixed", released);
-        Candidate old = mixed.join(Home.ofRelease(SECOND), "old", Readers.ALL);
-        Candidate current = mixed.join(Home.PATH, "current", Readers.ALL);
-        Candidate acknowledging = mixed.join(Home.PATH, "acknowledging", Readers.ACKNOWLEDGING);
+        Candidate old = mixed.join(BuildHome.ofRelease(SECOND), "old", Readers.ALL);
+        Candidate current = mixed.join(BuildHome.PATH, "current", Readers.ALL);
+        Candidate acknowledging = mixed.join(BuildHome.PATH, "acknowledging", Readers.ACKNOWLEDGING);
         // an agent of the first release can't give up the lead
         Candidates alone = candidates("alone", released);
-        Candidate oldest = alone.join(Home.ofRelease(FIRST), "oldest", Readers.ALL);
+        Candidate oldest = alone.join(BuildHome.ofRelease(FIRST), "oldest", Readers.ALL);
         Map<String, Long> mixedBefore = Group.incarnations(mixed.group().view());
         Map<String, Long> aloneBefore = Group.incarnations(alone.group().view());
-        JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
+        JoinWorkload joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
         Runnable eachLeadsInTurn = () -> {
             for (Candidate next : List.of(current, acknowledging, old)) {
                 assertThat(mixed.handOver().memberId()).isEqualTo(next.memberId());
@@ -169,7 +169,7 @@ class UpgradeSoak {
 
         // when the nodes go forward, back and forward again with the level held
         eachLeadsInTurn.run();
-        Group kept = new Group(all, "kept").withPolicy(Group.PATIENT);
+        Group kept = new Group(all, "kept").withPolicy(Group.SLOW_HEARTBEATS);
         assertStatus(201, node -> node.post(kept.members(), keptJoiner("by-old"), "Idempotency-Key", "old"));
         move(released, held, joins, eachLeadsInTurn);
         assertStatus(201, node -> node.post(kept.members(), keptJoiner("while-held"), "Idempotency-Key", "held"));
@@ -206,7 +206,7 @@ class UpgradeSoak {
         // when the group is emptied and deleted
         for (String memberId : List.of("by-old", "while-held")) {
             await(memberId + " leaves")
-                    .atMost(Nodes.LIMIT)
+                    .atMost(Nodes.TIMEOUT)
                     .until(
                             () -> all.apis()
                                     .getFirst()
@@ -261,16 +261,16 @@ class UpgradeSoak {
         int oneMoreKey = share == 1 ? 507 : 201;
         assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-before", new byte[1024], "Idempotency-Key", "before"));
         Candidates mixed = candidates("mixed", released);
-        mixed.join(Home.ofRelease(commit), "old", Readers.ALL);
-        mixed.join(Home.PATH, "current", Readers.ALL);
+        mixed.join(BuildHome.ofRelease(commit), "old", Readers.ALL);
+        mixed.join(BuildHome.PATH, "current", Readers.ALL);
         mixed.divide(12);
         // the last in line has no stream, unless one of its monitors is old
         Candidates standbys = candidates("standbys", released);
         for (String memberId : List.of("a", "b", "c")) {
-            standbys.join(Home.PATH, memberId, Readers.ACKNOWLEDGING);
+            standbys.join(BuildHome.PATH, memberId, Readers.ACKNOWLEDGING);
         }
         Map<String, Long> before = Group.incarnations(mixed.group().view());
-        JoinStream joins = startJoins(new Group(all, "joiners").withPolicy(Group.PATIENT));
+        JoinWorkload joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
         Runnable eachLeadsInTurn = () -> {
             mixed.handOver();
             mixed.handOver();
@@ -297,11 +297,11 @@ class UpgradeSoak {
     @Test
     void noMixWithOlderNodesIgnoresTheConditionOfALeadersWrite() throws Exception {
         Path state = directory.resolve("conditions");
-        ProcessCluster released =
-                launch(ProcessCluster.ofRelease(Home.ofRelease(SECOND), state)).startAll();
+        ProcessCluster released = launch(ProcessCluster.ofRelease(BuildHome.ofRelease(SECOND), state))
+                .startAll();
         ProcessCluster today = today(state);
         NodeApi first = released.apis().getFirst();
-        long token = new Group(all, "jobs").withPolicy(Group.PATIENT).join(first, "a", site.address(), "tcp");
+        long token = new Group(all, "jobs").withPolicy(Group.SLOW_HEARTBEATS).join(first, "a", site.address(), "tcp");
         String leader = "jobs:" + token;
         assertThat(first.putText(KEY, "before").status()).isEqualTo(201);
 
@@ -326,7 +326,7 @@ class UpgradeSoak {
             awaitReady(today.api(nodeId), nodeId);
         }
 
-        KeyValues keys = KeyValues.ofNodes(List.of(first.base()), "default").withTimeout(Nodes.LIMIT);
+        KeyValues keys = KeyValues.ofNodes(List.of(first.base()), "default").withTimeout(Nodes.TIMEOUT);
         assertThat(keys.get("upgrade").orElseThrow().text()).isEqualTo("before");
         keys.ifLeader("jobs", token).put("upgrade", new byte[0]);
         assertFormatLevel(5);
@@ -354,8 +354,8 @@ class UpgradeSoak {
 
     /** @param share of the store that is filled */
     private ProcessCluster startAged(String commit, Path state, double share) throws IOException, InterruptedException {
-        ProcessCluster released =
-                launch(ProcessCluster.ofRelease(Home.ofRelease(commit), state)).startAll();
+        ProcessCluster released = launch(ProcessCluster.ofRelease(BuildHome.ofRelease(commit), state))
+                .startAll();
         // first, so that it can be written again in a full store
         assertStatus(201, node -> node.putText(KEY, UUID.randomUUID().toString(), "Idempotency-Key", "first"));
         System.out.println("aged: " + aged.age(share < NEARLY_FULL ? share : 1).fill(share));
@@ -368,8 +368,8 @@ class UpgradeSoak {
         return candidates;
     }
 
-    private JoinStream startJoins(Group joiners) {
-        JoinStream joins = new JoinStream(joiners)
+    private JoinWorkload startJoins(Group joiners) {
+        JoinWorkload joins = new JoinWorkload(joiners)
                 .clients(6, Duration.ofMillis(100))
                 .answeredAt(site.address())
                 .start();
@@ -390,7 +390,7 @@ class UpgradeSoak {
 
     private void assertStatus(int expected, Call call) {
         NodeApi.Answer answer = await("an answer")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> call.to(all.apis().getFirst()), one -> one.status() != 503);
         assertThat(answer.status()).as("%s", answer).isEqualTo(expected);
     }
@@ -402,7 +402,7 @@ class UpgradeSoak {
     private void assertFormatLevel(int level) throws IOException, InterruptedException {
         for (NodeApi node : all.apis()) {
             // after a linearizable read, the node has applied every earlier write
-            await().atMost(Nodes.LIMIT).until(() -> node.get(KEY).status() == 200);
+            await().atMost(Nodes.TIMEOUT).until(() -> node.get(KEY).status() == 200);
             JsonNode nodes = node.get("/v1/nodes").json();
             assertThat(nodes.path("formatLevel").asInt()).as("%s", nodes).isEqualTo(level);
         }
@@ -410,12 +410,12 @@ class UpgradeSoak {
 
     private static void awaitReady(NodeApi node, String nodeId) {
         await(nodeId + " answers")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> readiness(node), data -> data.has("caughtUp"));
         long answeredNanos = System.nanoTime();
         await(nodeId + " has caught up")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> readiness(node), data -> data.path("caughtUp").asBoolean());
         System.out.println(nodeId + " caught up "
                 + Duration.ofNanos(System.nanoTime() - answeredNanos).toMillis() + " ms after its first answer");
@@ -438,8 +438,8 @@ class UpgradeSoak {
      * as there is one, because released leaders can't send a large snapshot. One node needs a snapshot:
      * the first whose two peers are both of this release, so that an election does no harm.
      */
-    private void move(ProcessCluster from, ProcessCluster to, JoinStream joins, Runnable onEachMix) throws Exception {
-        NodeStrain strain = NodeStrain.of(
+    private void move(ProcessCluster from, ProcessCluster to, JoinWorkload joins, Runnable onEachMix) throws Exception {
+        NodeMemoryUsage strain = NodeMemoryUsage.of(
                 from.nodeIds().stream().map(from::log).toList(),
                 () -> ofToday.stream().flatMap(launch -> launch.pids().stream()).toList());
         parts.add(strain);
@@ -504,7 +504,7 @@ class UpgradeSoak {
         ProcessCluster any = launches.getFirst();
         List<String> upgraded = upgraded();
         return await("a node of this release leads")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> {
@@ -530,7 +530,7 @@ class UpgradeSoak {
         long end = raft.required("lastLogIndex").asLong();
         for (String nodeId : nodeIds) {
             await(nodeId + " purges its log")
-                    .atMost(Nodes.LIMIT.multipliedBy(3))
+                    .atMost(Nodes.TIMEOUT.multipliedBy(3))
                     .until(() -> {
                         if (any.files(nodeId).hasPurged(end)) {
                             return true;

@@ -3,10 +3,10 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinStream;
+import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.e2e.client.WatchStream.Event;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watchers that lose their node, or come back too late. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 class WatchIT {
     @TempDir
     static Path directory;
@@ -37,12 +37,12 @@ class WatchIT {
     @Test
     void aWatcherWhoseNodeWasKilledGoesOnAtAnotherAndSeesEveryViewOnce() throws Exception {
         // given
-        Group group = new Group(cluster, "watched").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "watched").withPolicy(Group.SLOW_HEARTBEATS);
         String dies = cluster.followers().getFirst();
         String other = cluster.otherThan(dies);
         WatchStream first = WatchStream.open(cluster.api(dies), group.path(), "");
         assertThat(first.awaitEvent("the present", event -> true).type()).isEqualTo("snapshot");
-        JoinStream joins = new JoinStream(group).start();
+        JoinWorkload joins = new JoinWorkload(group).start();
         first.awaitEvent("some views", event -> event.view() >= 50);
 
         // when
@@ -82,8 +82,8 @@ class WatchIT {
     @Test
     void theStreamOfEverythingGoesOnAtAnotherNodeToo() throws Exception {
         // given
-        Group one = new Group(cluster, "all-one").withPolicy(Group.PATIENT);
-        Group two = new Group(cluster, "all-two").withPolicy(Group.PATIENT);
+        Group one = new Group(cluster, "all-one").withPolicy(Group.SLOW_HEARTBEATS);
+        Group two = new Group(cluster, "all-two").withPolicy(Group.SLOW_HEARTBEATS);
         NodeApi node = cluster.apis().getFirst();
         WatchStream before = WatchStream.open(node, "/v1/watch", "");
         one.join(node, "a", "127.0.0.1:9", "tcp");
@@ -109,7 +109,7 @@ class WatchIT {
     @Test
     void aWatcherOfAViewThatIsGoneStartsAnew() throws Exception {
         // given: members with much to tell move again and again, until the history of the cluster is full
-        Group group = new Group(cluster, "forgotten").withPolicy(Group.PATIENT);
+        Group group = new Group(cluster, "forgotten").withPolicy(Group.SLOW_HEARTBEATS);
         NodeApi node = cluster.apis().getFirst();
         int batches = 10;
         Map<String, String> metadata = Map.of("story", "x".repeat(4_000));

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.processes.Writers.Run;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
  * no process of the old command is alive then. The trials mostly wait, so they run side by side, each in its own group.
  */
 @Tag("long")
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs({"root", "iptables", "cc", "curl"})
 class WhileLeaderIT {
-    private static final Map<String, Integer> USUAL = Map.of("intervalMillis", 5_000, "misses", 3);
+    private static final Map<String, Integer> DEFAULT_POLICY = Map.of("intervalMillis", 5_000, "misses", 3);
     private static final Map<String, Integer> SHORT = Map.of("intervalMillis", 1_000, "misses", 3);
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final int RUNAWAYS = 6;
@@ -66,47 +66,57 @@ class WhileLeaderIT {
         Step cutOff = (writers, leader) -> writers.cutOff(leader.member());
         Step drain = (writers, leader) -> writers.drain(leader.member());
 
-        trial(cluster, "everything-paused", USUAL, writer("plain"), (w, leader) -> pauseEverything(cluster, w, leader));
-        trial(cluster, "cut-off-and-back", USUAL, writer("plain"), WhileLeaderIT::cutOffAndReconnect);
-        trial(cluster, "writer-frozen", USUAL, WhileLeaderIT::joinWithCheck, WhileLeaderIT::freezeWriter);
-        trial(cluster, "agent-killed", USUAL, writer("plain"), survives(killAgent));
-        trial(cluster, "everything-killed", USUAL, writer("plain"), survives(killEverything));
-        trial(cluster, "agent-frozen", USUAL, writer("plain"), survives(freezeAgent));
+        trial(
+                cluster,
+                "everything-paused",
+                DEFAULT_POLICY,
+                writer("plain"),
+                (w, leader) -> pauseEverything(cluster, w, leader));
+        trial(cluster, "cut-off-and-back", DEFAULT_POLICY, writer("plain"), WhileLeaderIT::cutOffAndReconnect);
+        trial(cluster, "writer-frozen", DEFAULT_POLICY, WhileLeaderIT::joinWithCheck, WhileLeaderIT::freezeWriter);
+        trial(cluster, "agent-killed", DEFAULT_POLICY, writer("plain"), survives(killAgent));
+        trial(cluster, "everything-killed", DEFAULT_POLICY, writer("plain"), survives(killEverything));
+        trial(cluster, "agent-frozen", DEFAULT_POLICY, writer("plain"), survives(freezeAgent));
 
-        trial(cluster, "slow-cut-off", USUAL, writer("slow"), warnsAndSurvives(cutOff));
-        trial(cluster, "slow-agent-killed", USUAL, writer("slow"), warnsAndSurvives(killAgent));
-        trial(cluster, "slow-agent-frozen", USUAL, writer("slow"), warnsAndSurvives(freezeAgent));
-        trial(cluster, "slow-drained", USUAL, writer("slow"), warnsAndSurvives(drain));
+        trial(cluster, "slow-cut-off", DEFAULT_POLICY, writer("slow"), warnsAndSurvives(cutOff));
+        trial(cluster, "slow-agent-killed", DEFAULT_POLICY, writer("slow"), warnsAndSurvives(killAgent));
+        trial(cluster, "slow-agent-frozen", DEFAULT_POLICY, writer("slow"), warnsAndSurvives(freezeAgent));
+        trial(cluster, "slow-drained", DEFAULT_POLICY, writer("slow"), warnsAndSurvives(drain));
         trial(cluster, "slow-cut-off-1s", SHORT, writer("slow"), survives(cutOff));
         trial(cluster, "slow-agent-killed-1s", SHORT, writer("slow"), survives(killAgent));
         trial(cluster, "slow-agent-frozen-1s", SHORT, writer("slow"), survives(freezeAgent));
 
-        runaways(cluster, "runaways-agent-killed", USUAL, killAgent);
-        runaways(cluster, "runaways-agent-frozen", USUAL, freezeAgent);
-        runaways(cluster, "runaways-cut-off", USUAL, cutOff);
+        runaways(cluster, "runaways-agent-killed", DEFAULT_POLICY, killAgent);
+        runaways(cluster, "runaways-agent-frozen", DEFAULT_POLICY, freezeAgent);
+        runaways(cluster, "runaways-cut-off", DEFAULT_POLICY, cutOff);
         runaways(cluster, "runaways-agent-killed-1s", SHORT, killAgent);
         runaways(cluster, "runaways-agent-frozen-1s", SHORT, freezeAgent);
-        runaways(cluster, "runaways-drained", USUAL, drain);
-        runaways(cluster, "runaways-parent-killed", USUAL, killCommand);
-        runaways(cluster, "runaways-agent-terminated", USUAL, terminateAgent);
+        runaways(cluster, "runaways-drained", DEFAULT_POLICY, drain);
+        runaways(cluster, "runaways-parent-killed", DEFAULT_POLICY, killCommand);
+        runaways(cluster, "runaways-agent-terminated", DEFAULT_POLICY, terminateAgent);
 
-        trial(cluster, "writer-killed", USUAL, writer("plain"), (writers, leader) -> {
+        trial(cluster, "writer-killed", DEFAULT_POLICY, writer("plain"), (writers, leader) -> {
             survives(killCommand).take(writers, leader);
             assertThat(leader.agent().exitStatus()).isEqualTo(KILLED);
         });
-        trial(cluster, "agent-terminated", USUAL, writer("plain"), survives(terminateAgent));
-        trial(cluster, "drained", USUAL, writer("plain"), survives(drain));
+        trial(cluster, "agent-terminated", DEFAULT_POLICY, writer("plain"), survives(terminateAgent));
+        trial(cluster, "drained", DEFAULT_POLICY, writer("plain"), survives(drain));
         trial(
                 cluster,
                 "shell-killed",
-                USUAL,
+                DEFAULT_POLICY,
                 writer("shell"),
                 (writers, leader) -> survives(killCommand).take(writers, writers.awaitRun(leader.token() - 1, 2)));
 
-        trial(cluster, "a-wrapper-gives-two-writers", USUAL, WhileLeaderIT::joinWithWrapper, (writers, leader) -> {
-            drain.take(writers, leader);
-            awaitTwoWriters(writers.journal());
-        });
+        trial(
+                cluster,
+                "a-wrapper-gives-two-writers",
+                DEFAULT_POLICY,
+                WhileLeaderIT::joinWithWrapper,
+                (writers, leader) -> {
+                    drain.take(writers, leader);
+                    awaitTwoWriters(writers.journal());
+                });
         return trials;
     }
 
@@ -115,7 +125,7 @@ class WhileLeaderIT {
     void endTrials() throws InterruptedException {
         threads.forEach(Thread::interrupt);
         for (Thread thread : threads) {
-            thread.join(Nodes.LIMIT.toMillis());
+            thread.join(Nodes.TIMEOUT.toMillis());
         }
     }
 
@@ -166,13 +176,13 @@ class WhileLeaderIT {
         writers.drainAllBut(leader.member());
 
         await("the first member runs its command again")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> writers.awaitSuccessor(next).member().equals(leader.member()));
     }
 
     private static void freezeWriter(Writers writers, Run leader) throws Exception {
         await("the check passes")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> leader.member().api().get("/leader").status() == 200);
 
         Signal.STOP.to(writers.commandOf(leader));
@@ -197,13 +207,13 @@ class WhileLeaderIT {
         assertThat(put(cluster, writers, next, "next").status()).isZero();
         Signal.CONT.to(everything);
         await("the late writer is ended")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> writers.journal().alive(leader.token()).isEmpty());
     }
 
     private static void awaitTwoWriters(Journal journal) {
         await("two writers")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() ->
                         !journal.lateLines().isEmpty() && !journal.crowdedRuns().isEmpty());
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What gm says about members and leaders, with real agents. */
-@ExtendWith(Started.class)
+@ExtendWith(StartedResources.class)
 @Needs("cc")
 class WhoLedIT {
     @TempDir
@@ -40,7 +40,7 @@ class WhoLedIT {
     }
 
     private static void says(GmRun.Running running, String text) {
-        await(text).atMost(ProcessCluster.LIMIT).until(running::outText, out -> out.contains(text));
+        await(text).atMost(ProcessCluster.TIMEOUT).until(running::outText, out -> out.contains(text));
     }
 
     @Test
@@ -104,7 +104,7 @@ class WhoLedIT {
         }
         assertThat(gm("policy", "none").err()).contains("the group default/none does not exist");
         GmRun.Running watch = start("watch", "none");
-        await().atMost(ProcessCluster.LIMIT)
+        await().atMost(ProcessCluster.TIMEOUT)
                 .until(() -> watch.lastWords().contains("the group default/none does not exist"));
     }
 }

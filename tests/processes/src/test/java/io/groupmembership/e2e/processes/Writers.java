@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
-import io.groupmembership.e2e.client.Started;
+import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** The agents of one group, whose commands write to one {@link Journal}. */
-final class Writers implements Started.Part {
+final class Writers implements StartedResources.Part {
     /** Plus a member's port: the group id of its processes, by which a packet filter knows them. */
     private static final int GROUP_IDS = 30_000;
 
@@ -48,7 +48,7 @@ final class Writers implements Started.Part {
 
     /** Starts no agent yet. */
     static Writers of(ProcessCluster cluster, Group group, Path directory) throws IOException {
-        return Started.add(new Writers(cluster, group, directory));
+        return StartedResources.add(new Writers(cluster, group, directory));
     }
 
     Group group() {
@@ -93,7 +93,7 @@ final class Writers implements Started.Part {
     /** Waits for a run with a larger token, in which so many processes write. */
     Run awaitRun(long afterToken, int processes) throws IOException {
         long token = await("a writer after token " + afterToken)
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(
                         () -> journal.tokens().stream().reduce(0L, Math::max),
                         latest -> latest > afterToken && processesOf(latest) >= processes);
@@ -117,7 +117,7 @@ final class Writers implements Started.Part {
     Run awaitSuccessor(Run run) throws IOException {
         Run next = awaitRun(run.token, 1);
         await("the next writer has tried its lock")
-                .atMost(Nodes.LIMIT)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> journal.lines().stream()
                                 .filter(line -> line.token() >= next.token)
                                 .count()

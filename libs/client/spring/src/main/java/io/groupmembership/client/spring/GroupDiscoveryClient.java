@@ -22,7 +22,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 /** Finds the members of groups that are ready and not drained. Watches each group from the first request for it. */
 public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseable {
     private static final Log LOG = LogFactory.getLog(GroupDiscoveryClient.class);
-    private static final Duration FIRST_VIEW = Duration.ofSeconds(5);
+    private static final Duration FIRST_VIEW_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_GROUPS = 1_000;
 
     private final MembershipClient client;
@@ -57,7 +57,9 @@ public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseabl
         GroupWatch watch = watches.computeIfAbsent(group, client::watch);
         try {
             // if all servers have failed, the watch has logged why
-            return watch.serving(watch.awaitView(watch.problem().isPresent() ? Duration.ZERO : FIRST_VIEW)).stream()
+            return watch
+                    .serving(watch.awaitView(watch.problem().isPresent() ? Duration.ZERO : FIRST_VIEW_TIMEOUT))
+                    .stream()
                     .map(member -> instance(group, member))
                     .toList();
         } catch (TimeoutException e) {

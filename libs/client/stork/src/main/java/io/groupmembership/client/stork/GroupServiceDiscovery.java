@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * changes: the gRPC client of Quarkus notices a change only by a new id.
  */
 final class GroupServiceDiscovery implements ServiceDiscovery {
-    private static final Duration FIRST_VIEW = Duration.ofSeconds(5);
+    private static final Duration FIRST_VIEW_TIMEOUT = Duration.ofSeconds(5);
 
     /** Stork never closes a discovery, so the watch ends when Stork has dropped it. */
     private static final Cleaner CLEANER = Cleaner.create();
@@ -50,7 +50,7 @@ final class GroupServiceDiscovery implements ServiceDiscovery {
 
     private View first() {
         try {
-            return watch.awaitView(FIRST_VIEW);
+            return watch.awaitView(FIRST_VIEW_TIMEOUT);
         } catch (TimeoutException e) {
             throw new IllegalStateException("can't get the members of the group: " + e.getMessage(), e);
         } catch (InterruptedException e) {

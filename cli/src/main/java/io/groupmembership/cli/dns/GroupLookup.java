@@ -1,0 +1,23 @@
+package io.groupmembership.cli.dns;
+
+/** What is known about a group. */
+sealed interface GroupLookup {
+    record Found(Endpoints endpoints) implements GroupLookup {}
+
+    /** As it was read last. No node answers now, so the leader may be another one. */
+    record Stale(Endpoints endpoints) implements GroupLookup {}
+
+    record NoSuchGroup() implements GroupLookup {}
+
+    /** The nodes don't show it to this caller. */
+    record Forbidden() implements GroupLookup {}
+
+    /** No node has answered. */
+    record Unknown() implements GroupLookup {}
+
+    /** Finds groups by valid names. It may wait for a moment. */
+    @FunctionalInterface
+    interface Source {
+        GroupLookup find(String namespace, String group);
+    }
+}

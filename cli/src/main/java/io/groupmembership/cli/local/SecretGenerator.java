@@ -1,0 +1,20 @@
+package io.groupmembership.cli.local;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Creates the secret that protects the heartbeats of a new cluster. */
+final class SecretGenerator {
+    private static final int BYTES = 32;
+
+    private SecretGenerator() {}
+
+    /** The text of a secrets file: a comment that explains it, and a secret of 32 random bytes. */
+    static String text() {
+        byte[] secret = new byte[BYTES];
+        new SecureRandom().nextBytes(secret);
+        return "# The secrets that protect this cluster's heartbeats, one per line: a key id and Base64. The last is in"
+                + " use. To change the secret, append a line with another id. The nodes use it five minutes later;"
+                + " then delete the old line.\n1 " + Base64.getEncoder().encodeToString(secret) + "\n";
+    }
+}

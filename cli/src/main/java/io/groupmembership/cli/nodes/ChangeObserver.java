@@ -1,0 +1,116 @@
+package io.groupmembership.cli.nodes;
+
+import io.groupmembership.cli.CliFailure;
+import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.local.LocalNode;
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.protocol.cluster.PeerId;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Observes a cluster, and the node to change. */
+final class ChangeObserver {
+    private final AdminApi api;
+    private final NodeHosting hosting;
+    private final String nodeId;
+    private final Optional<HostPort> at;
+    private List<String> silentLinks = List.of();
+
+    /** @param at the admin port of the joining node, if given */
+    ChangeObserver(AdminApi api, NodeHosting hosting, String nodeId, Optional<HostPort> at) {
+        this.api = api;
+        this.hosting = hosting;
+        this.nodeId = nodeId;
+        this.at = at;
+    }
+
+    /** What was observed, and the admin ports of the leader and the joining node. */
+    record Result(Observation observation, URI leaderAt, Optional<URI> candidateAt) {}
+
+    /**
+     * Empty if no node leads at the moment.
+     *
+     * @throws CliFailure if no node answers at all
+     */
+    Optional<Result> observe() throws IOException {
+        Map<URI, RaftState> answers = new HashMap<>();
+        Set<URI> known =
+                new LinkedHashSet<>(hosting.nodes().stream().map(api::url).toList());
+        fetchStates(known, answers);
+        if (answers.isEmpty()) {
+            throw new CliFailure(
+                    ExitCode.UNAVAILABLE,
+                    "no node answers at its admin port: "
+                            + known.stream().map(URI::getAuthority).collect(Collectors.joining(", ")));
+        }
+        // these nodes may know others
+        Set<URI> others = answers.values().stream()
+                .flatMap(state -> state.peers().stream())
+                .map(NodePorts::adminApi)
+                .map(api::url)
+                .filter(node -> !known.contains(node))
+                .collect(Collectors.toSet());
+        fetchStates(others, answers);
+        silentLinks = silentLinks(answers.values());
+        Optional<Map.Entry<URI, RaftState>> leader = answers.entrySet().stream()
+                .filter(answer -> answer.getValue().role().equals("leader"))
+                .max(Comparator.comparingLong(answer -> answer.getValue().term()));
+        return leader.isEmpty()
+                ? Optional.empty()
+                : Optional.of(seen(leader.get().getKey(), leader.get().getValue(), answers));
+    }
+
+    /** Which nodes got no answer from which addresses, at the last look. */
+    List<String> silentLinks() {
+        return silentLinks;
+    }
+
+    private static List<String> silentLinks(Collection<RaftState> states) {
+        return states.stream()
+                .flatMap(state -> state.peers().stream()
+                        .filter(peer -> state.silentPeers().contains(peer.peerId()))
+                        .map(peer -> state.nodeId() + " gets no answer from " + PeerId.nodeId(peer.peerId()) + " at "
+                                + peer.address()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private void fetchStates(Set<URI> nodes, Map<URI, RaftState> answers) {
+        for (URI node : nodes) {
+            api.state(node).ifPresent(state -> answers.put(node, state));
+        }
+    }
+
+    private Result seen(URI leaderAt, RaftState leader, Map<URI, RaftState> answers) throws IOException {
+        Map<String, RaftState> states = new HashMap<>();
+        answers.values().forEach(state -> states.put(state.peerId(), state));
+        Optional<Observation.LocalState> localState = at.isPresent() ? Optional.empty() : hosting.localState(nodeId);
+        Optional<URI> candidateAt = candidateAt(leader, localState);
+        Optional<RaftState> candidate = candidateAt.flatMap(
+                node -> Optional.ofNullable(answers.get(node)).or(() -> api.state(node)));
+        Observation observation = new Observation(
+                leader, states, candidate, candidateAt.map(URI::getAuthority).orElse("its admin port"), localState);
+        return new Result(observation, leaderAt, candidateAt);
+    }
+
+    private Optional<URI> candidateAt(RaftState leader, Optional<Observation.LocalState> localState) {
+        return at.or(() -> localState.flatMap(Observation.LocalState::listed).map(LocalNode::admin))
+                .or(() -> leader.peers().stream()
+                        .filter(peer -> PeerId.nodeId(peer.peerId()).equals(nodeId))
+                        .findFirst()
+                        .map(NodePorts::adminApi))
+                .map(api::url);
+    }
+}

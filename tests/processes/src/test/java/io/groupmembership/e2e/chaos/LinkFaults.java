@@ -1,0 +1,98 @@
+package io.groupmembership.e2e.chaos;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Faults of a {@link Network} that leave nodes reachable: distance, and connections that die without a reset. */
+final class LinkFaults {
+    private static final Pattern SENT = Pattern.compile("bytes_sent:(\\d+)");
+
+    private final Network network;
+    private final Path delay;
+    private final List<Process> delays = new CopyOnWriteArrayList<>();
+
+    /** An established TCP connection to another place, as one of its ends sees it. */
+    record Connection(int place, int port, int otherPlace, int otherPort, long sentBytes) {}
+
+    /** @param delay the program of delay.c */
+    LinkFaults(Network network, Path delay) {
+        this.network = network;
+        this.delay = delay;
+    }
+
+    /** Makes the round trips between this place and all others longer. Clients stay near. */
+    void moveAway(int place, Duration roundTrip) throws IOException, InterruptedException {
+        Process holding = new ProcessBuilder(
+                        network.at(place, List.of(delay.toString(), String.valueOf(roundTrip.toMillis()))))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        delays.add(holding);
+        if (holding.inputReader().readLine() == null) {
+            throw new IOException("packets can't be delayed");
+        }
+        network.filter(
+                place, "-A", "INPUT", "!", "-i", "lo", "!", "-s", network.here(), "-j", "NFQUEUE", "--queue-bypass");
+    }
+
+    List<Connection> connections(int place) throws IOException {
+        Process listing = new ProcessBuilder(network.at(place, List.of("ss", "-HtniO", "state", "established")))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        List<Connection> connections = new ArrayList<>();
+        // the third and fourth columns are the ends, such as [::ffff:10.200.1.2]:7710
+        for (String line : listing.inputReader().lines().toList()) {
+            String[] columns = line.replace("]", "").trim().split("\\s+", -1);
+            String here = columns[2];
+            String there = columns[3];
+            Matcher sent = SENT.matcher(line);
+            long sentBytes = sent.find() ? Long.parseLong(sent.group(1)) : 0;
+            for (int other = 1; other <= ChaosCluster.PLACES; other++) {
+                if (other != place && there.contains(network.address(other) + ":")) {
+                    connections.add(new Connection(place, port(here), other, port(there), sentBytes));
+                }
+            }
+        }
+        return connections;
+    }
+
+    private static int port(String end) {
+        return Integer.parseInt(end.substring(end.lastIndexOf(':') + 1));
+    }
+
+    /** Drops its packets in both directions, as a firewall does that has forgotten it. New connections work. */
+    void silence(Connection connection) throws IOException, InterruptedException {
+        drop(connection.otherPlace(), connection.otherPort(), connection.place(), connection.port());
+        drop(connection.place(), connection.port(), connection.otherPlace(), connection.otherPort());
+    }
+
+    private void drop(int from, int fromPort, int to, int toPort) throws IOException, InterruptedException {
+        network.filter(
+                to,
+                "-I",
+                "INPUT",
+                "-p",
+                "tcp",
+                "-s",
+                network.address(from),
+                "--sport",
+                String.valueOf(fromPort),
+                "--dport",
+                String.valueOf(toPort),
+                "-j",
+                "DROP");
+    }
+
+    /** Ends the programs that hold packets. {@link Network#heal} removes the rules. */
+    void end() {
+        for (Process holding : delays) {
+            holding.destroyForcibly().onExit().join();
+        }
+        delays.clear();
+    }
+}
